@@ -212,5 +212,15 @@ final class AuthNode {
                                        Reply<AuthUserChangePasswordResponse> reply) {
             throw new IllegalStateException("passwords are changed by whoever is asked");
         }
+
+        @Override
+        public void checkGrant(InternalRaftRequest entry, Reply<InternalRaftRequest> reply) {
+            reply.accept(entry);
+        }
+
+        @Override
+        public void digest(Reply<AuthDigest> reply) {
+            throw new UnsupportedOperationException();
+        }
     }
 }

@@ -132,11 +132,6 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
     }
 
     @Override
-    public List<BackupStatus.Snapshot> snapshots() {
-        return schedule.status().map(BackupStatus.Schedule::snapshots).orElse(List.of());
-    }
-
-    @Override
     public List<BackupStatus.Snapshot> listSnapshots() throws IOException {
         return schedule.snapshots();
     }

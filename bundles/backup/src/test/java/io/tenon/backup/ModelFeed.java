@@ -6,6 +6,7 @@ import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.backup.archive.ModelCluster;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** The feed of an idle member that has started after an entry of a {@link ModelCluster}, and knows earlier entries only by their rows. Thread-safe. */
 record ModelFeed(ModelCluster cluster, long index) implements ChangeFeed {
@@ -43,5 +44,10 @@ record ModelFeed(ModelCluster cluster, long index) implements ChangeFeed {
     @Override
     public void view(Reply<StoreView> reply) {
         reply.accept(new StoreView(applied(), System.currentTimeMillis(), cluster.view(index)));
+    }
+
+    @Override
+    public OptionalInt checksum(long index) {
+        return OptionalInt.empty();
     }
 }

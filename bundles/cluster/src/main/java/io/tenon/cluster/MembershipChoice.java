@@ -17,11 +17,6 @@ import java.util.Map;
 public record MembershipChoice(boolean strictCheck, long maxLearners, Duration downgradeCheck) {
     private static final Duration SHORTEST_CHECK = Duration.ofMillis(100);
 
-    /** The flags that are not given have their defaults. */
-    public MembershipChoice(boolean strictCheck, long maxLearners) {
-        this(strictCheck, maxLearners, Duration.ofSeconds(5));
-    }
-
     /** @param flags checked ones, as in {@link NodeConfig#flags()} */
     public static MembershipChoice of(Map<String, String> flags) {
         FlagValues values = FlagValues.checked(flags);

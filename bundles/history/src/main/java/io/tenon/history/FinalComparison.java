@@ -68,14 +68,10 @@ record FinalComparison(Installations installations, KeyReader now, UndoneLines l
         long pending = 0;
         Map<String, List<ByteString>> accepted = new TreeMap<>();
         for (var part : installations.split(unnamed, ChangedKey::key).entrySet()) {
-            Function<List<ChangedKey>, Optional<List<RestoreItem>>> comparison =
+            Function<List<ChangedKey>, List<RestoreItem>> comparison =
                     keys -> part.getKey().differences(new UndoTask(task.firstRevision(), keys, task.created()), now);
-            Optional<List<RestoreItem>> found = comparison.apply(part.getValue());
-            if (found.isEmpty()) {
-                listener.onNote("The result was not compared with the start of the span, because the bundle kubernetes is too old.");
-                return;
-            }
-            for (RestoreItem item : watch.isPositive() ? await(found.get(), part.getValue(), comparison) : found.get()) {
+            List<RestoreItem> found = comparison.apply(part.getValue());
+            for (RestoreItem item : watch.isPositive() ? await(found, part.getValue(), comparison) : found) {
                 if (item.outcome() == Outcome.UNCHANGED) {
                     accepted.computeIfAbsent(item.kind() + ", " + item.reason(), _ -> new ArrayList<>()).add(item.key());
                 } else if (item.outcome() == Outcome.CONFLICT || watch.isPositive()) {
@@ -102,7 +98,7 @@ record FinalComparison(Installations installations, KeyReader now, UndoneLines l
         }
     }
 
-    private List<RestoreItem> await(List<RestoreItem> first, List<ChangedKey> keys, Function<List<ChangedKey>, Optional<List<RestoreItem>>> comparison)
+    private List<RestoreItem> await(List<RestoreItem> first, List<ChangedKey> keys, Function<List<ChangedKey>, List<RestoreItem>> comparison)
             throws InterruptedException {
         List<RestoreItem> found = first;
         Set<Integer> seenStates = new HashSet<>(Set.of(first.hashCode()));
@@ -114,7 +110,7 @@ record FinalComparison(Installations installations, KeyReader now, UndoneLines l
                     + " s; objects that still differ: " + found.stream().filter(item -> item.outcome() != Outcome.UNCHANGED).count());
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             Set<ByteString> differing = found.stream().map(RestoreItem::key).collect(Collectors.toSet());
-            found = comparison.apply(keys.stream().filter(key -> differing.contains(key.key())).toList()).orElseThrow();
+            found = comparison.apply(keys.stream().filter(key -> differing.contains(key.key())).toList());
             progressNanos = seenStates.add(found.hashCode()) ? System.nanoTime() : progressNanos;
         }
         return found;

@@ -41,7 +41,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -258,11 +257,6 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     }
 
     @Override
-    public List<KeyVersion> versions(ByteString key, int most) {
-        return versions(key, most, EnumSet.allOf(VersionOption.class));
-    }
-
-    @Override
     public List<KeyVersion> versions(ByteString key, int most, Set<VersionOption> options) {
         return new KeyVersions(history, recorder.await(), key, most).list(options);
     }
@@ -301,11 +295,6 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
         } catch (IOException | UncheckedIOException failure) {
             throw refusal(StatusCode.UNAVAILABLE, "the purge is incomplete, and the same command continues it: " + failure.getMessage());
         }
-    }
-
-    @Override
-    public RestoreResult restore(RestoreRequest request, Consumer<RestoreResult> progress) throws InterruptedException {
-        return restore(request, RestoreOptions.ALL, progress::accept);
     }
 
     @Override

@@ -149,8 +149,8 @@ record RelocatedInterpreter(KeyInterpreter original, ByteString prefix) implemen
     }
 
     @Override
-    public Optional<List<RestoreItem>> differences(UndoTask task, KeyReader now) {
-        return original.differences(in(task), in(now)).map(this::out);
+    public List<RestoreItem> differences(UndoTask task, KeyReader now) {
+        return out(original.differences(in(task), in(now)));
     }
 
     @Override

@@ -127,6 +127,16 @@ class ClientChangesTest {
         public Optional<ByteString> valueBefore(ByteString key, long revision) {
             return before(revision).filter(_ -> revision > compacted).map(KeyValue::toByteString);
         }
+
+        @Override
+        public DeletedPage deleted(Place from, long toRevision) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long deletedFrom() {
+            return Long.MAX_VALUE;
+        }
     }
 
     @ParameterizedTest

@@ -12,6 +12,7 @@ import io.tenon.history.DeletedGroups.Group;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.history.HistoryKeeper.News;
+import io.tenon.spi.history.HistoryKeeper.Timing;
 import io.tenon.spi.storage.EngineClosedException;
 import io.tenon.testkit.disk.DiskState;
 import io.tenon.testkit.disk.PowerLossDisk;
@@ -73,7 +74,7 @@ class DeletionRecorderTest {
         RecycleBin bin = bin();
         try (DeletionRecorder recorder = recorder(bin)) {
             recorder.record(new News(0, 9, List.of(
-                    deletion(3, 3, "/app/a", "/app/c"), deletion(5, 1, "/app/d", "/app/d"), deletion(8, 1, "/app/e", "/app/e"))), 50);
+                    deletion(3, 3, "/app/a", "/app/c"), deletion(5, 1, "/app/d", "/app/d"), deletion(8, 1, "/app/e", "/app/e")), Timing.LIVE), 50);
             recorder.save(6);
             history.readable = 7;
             assertEquals(4, bin.size().keys());
@@ -92,7 +93,7 @@ class DeletionRecorderTest {
         history.add(4, 0, "/lease/x", ENDED_LEASE);
         history.add(5, 0, "/app/d", 0);
         try (DeletionRecorder recorder = recorder(bin())) {
-            recorder.record(new News(6, 6, List.of()), 50);
+            recorder.record(new News(6, 6, List.of(), Timing.LIVE), 50);
             assertTrue(recorder.hasGap());
             while (recorder.hasGap()) {
                 recorder.readGap();
@@ -109,7 +110,7 @@ class DeletionRecorderTest {
         folder = disk.root();
         history.add(3, 0, "/app/a", 0);
         try (DeletionRecorder recorder = recorder(bin())) {
-            recorder.record(new News(6, 6, List.of()), 50);
+            recorder.record(new News(6, 6, List.of(), Timing.LIVE), 50);
             disk.syncAll();
             while (recorder.hasGap()) {
                 recorder.readGap();
@@ -128,7 +129,7 @@ class DeletionRecorderTest {
 
     @Test
     void deletionsAppliedAgainAfterARestartCountOnce() throws IOException {
-        News news = new News(0, 9, List.of(deletion(3, 3, "/app/a", "/app/c")));
+        News news = new News(0, 9, List.of(deletion(3, 3, "/app/a", "/app/c")), Timing.LIVE);
         try (DeletionRecorder recorder = recorder(bin())) {
             recorder.record(news, 50);
         }
@@ -142,15 +143,15 @@ class DeletionRecorderTest {
     @Test
     void timesWithoutRecordsAreUnknown() throws IOException {
         try (DeletionRecorder recorder = recorder(bin())) {
-            recorder.record(new News(0, 5, List.of()), 100);
-            recorder.record(new News(5, 6, List.of()), 200);
-            recorder.record(new News(50, 51, List.of()), 300); // a snapshot was received
+            recorder.record(new News(0, 5, List.of(), Timing.LIVE), 100);
+            recorder.record(new News(5, 6, List.of(), Timing.LIVE), 200);
+            recorder.record(new News(50, 51, List.of(), Timing.LIVE), 300); // a snapshot was received
             assertEquals(OptionalLong.of(5), times.lookup().revision(Instant.ofEpochSecond(199)));
             assertEquals(OptionalLong.empty(), times.lookup().revision(Instant.ofEpochSecond(250)));
             recorder.end(400);
         }
         try (DeletionRecorder recorder = recorder(bin())) {
-            recorder.record(new News(40, 60, List.of()), 500);
+            recorder.record(new News(40, 60, List.of(), Timing.LIVE), 500);
             assertEquals(OptionalLong.of(51), times.lookup().revision(Instant.ofEpochSecond(400)));
             assertEquals(OptionalLong.empty(), times.lookup().revision(Instant.ofEpochSecond(450)));
             assertEquals(OptionalLong.of(60), times.lookup().revision(Instant.ofEpochSecond(501)));
@@ -161,7 +162,7 @@ class DeletionRecorderTest {
         for (int sub = 0; sub < 4; sub++) {
             history.add(3, sub, "/app/" + sub, 0);
         }
-        recorder.record(new News(0, 9, List.of(deletion(3, 4, "/app/0", "/app/3"))), 50);
+        recorder.record(new News(0, 9, List.of(deletion(3, 4, "/app/0", "/app/3")), Timing.LIVE), 50);
     }
 
     @Test
@@ -170,7 +171,7 @@ class DeletionRecorderTest {
         try (DeletionRecorder recorder = recorder(bin)) {
             deleteFourKeys(recorder);
             history.add(10, 0, "/app/later", 0);
-            recorder.record(new News(9, 10, List.of(deletion(10, 1, "/app/later", "/app/later"))), 51);
+            recorder.record(new News(9, 10, List.of(deletion(10, 1, "/app/later", "/app/later")), Timing.LIVE), 51);
             recorder.save(6);
             recorder.save(10);
             assertEquals(5, bin.size().keys());
@@ -210,7 +211,7 @@ class DeletionRecorderTest {
             for (int revision = 3; revision < 9; revision++) {
                 history.add(revision, 0, "/app/" + revision, 0);
             }
-            recorder.record(new News(9, 9, List.of()), 50);
+            recorder.record(new News(9, 9, List.of(), Timing.LIVE), 50);
             recorder.save(4);
             assertTrue(recorder.hasGap());
             assertEquals(2, bin.size().keys());
@@ -229,7 +230,7 @@ class DeletionRecorderTest {
         history.add(3, 0, "/app/old", 0);
         history.add(4, 0, "/app/older", 0);
         try (DeletionRecorder recorder = recorder(bin())) {
-            recorder.record(new News(6, 7, List.of(deletion(7, 1, "/app/new", "/app/new"))), 50);
+            recorder.record(new News(6, 7, List.of(deletion(7, 1, "/app/new", "/app/new")), Timing.LIVE), 50);
             assertEquals(List.of("1 KEYS /app/", "2 UNKNOWN /app/"), summary(recorder));
             assertTrue(recorder.groups().stream().allMatch(Group::isOfSingleKeys));
         }
@@ -241,9 +242,9 @@ class DeletionRecorderTest {
             history.add(revision, 0, "/" + revision + "/key", 0);
         }
         try (DeletionRecorder recorder = recorder(bin())) {
-            recorder.record(new News(6, 6, List.of()), 50);
+            recorder.record(new News(6, 6, List.of(), Timing.LIVE), 50);
             recorder.readGap();
-            recorder.record(new News(8, 9, List.of()), 51);
+            recorder.record(new News(8, 9, List.of(), Timing.LIVE), 51);
         }
         try (DeletionRecorder recorder = recorder(bin())) {
             assertEquals(IntStream.range(3, 9).mapToObj(revision -> "1 UNKNOWN /" + revision + "/").toList(), summary(recorder));
@@ -253,7 +254,7 @@ class DeletionRecorderTest {
     @Test
     void timesBeforeACatchUpAreUnknown() throws IOException {
         try (DeletionRecorder recorder = recorder(bin())) {
-            recorder.record(new News(0, 5, List.of()), 100);
+            recorder.record(new News(0, 5, List.of(), Timing.LIVE), 100);
             recorder.record(new News(5, 900, List.of(), HistoryKeeper.Timing.UNKNOWN), 3700);
             assertEquals(OptionalLong.empty(), times.lookup().revision(Instant.ofEpochSecond(3400)));
         }
@@ -268,7 +269,7 @@ class DeletionRecorderTest {
         try (DeletionRecorder recorder = recorder(bin())) {
             recorder.record(late, 101);
             recorder.record(new News(5, 8, List.of(), HistoryKeeper.Timing.UNKNOWN), 102);
-            recorder.record(new News(8, 10, List.of(deletion(9, 2, "/new/a", "/new/b"))), 103);
+            recorder.record(new News(8, 10, List.of(deletion(9, 2, "/new/a", "/new/b")), Timing.LIVE), 103);
             assertEquals(List.of("2 RANGE /new/", "2 UNKNOWN /app/"), summary(recorder));
             RevisionTimes.Lookup lookup = times.lookup();
             assertEquals(List.of(9L, 10L), LongStream.rangeClosed(1, 11).filter(revision -> lookup.time(revision).isPresent()).boxed().toList());
@@ -283,7 +284,7 @@ class DeletionRecorderTest {
         history.add(5, 0, "/app/b", ENDED_LEASE);
         RecycleBin bin = bin();
         try (DeletionRecorder recorder = recorder(bin)) {
-            recorder.record(new News(0, 6, List.of(deletion(3, 1, "/app/a", "/app/a"), deletion(5, 1, "/app/b", "/app/b"))), 50);
+            recorder.record(new News(0, 6, List.of(deletion(3, 1, "/app/a", "/app/a"), deletion(5, 1, "/app/b", "/app/b")), Timing.LIVE), 50);
             recorder.save(6);
             history.readable = 7;
             try (DeletedValues values = new DeletedValues(history, bin, 3, 6)) {

@@ -7,14 +7,17 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.DeletedGroup.Request;
 import io.tenon.api.history.PurgeRequest;
+import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.history.HistoryKeeper.News;
+import io.tenon.spi.history.HistoryKeeper.Timing;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.RestorePlan;
+import io.tenon.spi.history.UndoTask;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -94,6 +97,16 @@ class InterpretedDeletionsTest {
         public Optional<String> summarize(ByteString value) {
             return Optional.empty();
         }
+
+        @Override
+        public RestorePlan planUndo(UndoTask task, KeyReader now) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public List<RestoreItem> differences(UndoTask task, KeyReader now) {
+            return List.of();
+        }
     }
 
     @BeforeEach
@@ -122,7 +135,7 @@ class InterpretedDeletionsTest {
         KeyValue last = live.remove(key);
         history.add(Place.of(++revision), last.toBuilder());
         Deletion deletion = new Deletion(revision, 1, last.getKey(), last.getKey(), HistoryKeeper.Request.KEY, "");
-        recorder.record(new News(toldRevision, revision, List.of(deletion)), revision);
+        recorder.record(new News(toldRevision, revision, List.of(deletion), Timing.LIVE), revision);
         toldRevision = revision;
     }
 

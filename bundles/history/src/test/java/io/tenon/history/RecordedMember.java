@@ -6,6 +6,7 @@ import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.history.HistoryKeeper.News;
+import io.tenon.spi.history.HistoryKeeper.Timing;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.Closeable;
 import java.io.IOException;
@@ -55,7 +56,7 @@ final class RecordedMember implements Closeable {
         }
         Deletion deletion = new Deletion(revision, keys.length, ByteString.copyFromUtf8(keys[0]), ByteString.copyFromUtf8(keys[keys.length - 1]),
                 HistoryKeeper.Request.RANGE, "");
-        open.recorder().record(new News(revision - 2, revision, List.of(deletion)), seconds);
+        open.recorder().record(new News(revision - 2, revision, List.of(deletion), Timing.LIVE), seconds);
         return revision;
     }
 

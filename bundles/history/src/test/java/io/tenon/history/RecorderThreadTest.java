@@ -10,6 +10,7 @@ import io.tenon.api.loop.LoopHost;
 import io.tenon.api.loop.LoopRole;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.spi.history.HistoryKeeper.News;
+import io.tenon.spi.history.HistoryKeeper.Timing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +46,7 @@ class RecorderThreadTest {
         try (RecordedMember member = new RecordedMember(folder)) {
             PausedHost host = new PausedHost();
             RecorderThread thread = new RecorderThread(host, () -> member.open);
-            thread.record(new News(1, 5, List.of()));
+            thread.record(new News(1, 5, List.of(), Timing.LIVE));
             assertFalse(thread.awaitRecorded(5, Duration.ZERO));
             host.waiting.removeFirst().run();
             assertTrue(thread.awaitRecorded(5, Duration.ZERO));
@@ -61,7 +62,7 @@ class RecorderThreadTest {
             member.history.add(30, 0, "/app/a", 0);
             for (long revision = 2; revision <= 40; revision++) {
                 // The news of revision 30 are dropped, so their deletions do not matter.
-                thread.record(new News(revision - 1, revision, List.of()));
+                thread.record(new News(revision - 1, revision, List.of(), Timing.LIVE));
             }
             host.waiting.removeFirst().run();
             assertEquals(List.of(30L), member.open.recorder().groups().stream().map(Group::lastRevision).toList());

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.history.PurgeResult;
+import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreOptions.Handling;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.kv.KeyHistory.Place;
@@ -16,8 +17,10 @@ import io.tenon.history.CompleteRevisions.Span;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.history.HistoryKeeper.News;
+import io.tenon.spi.history.HistoryKeeper.Timing;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.RestorePlan;
+import io.tenon.spi.history.UndoTask;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
@@ -118,6 +121,16 @@ class SpecChangesTest {
         public Optional<String> summarize(ByteString value) {
             return Optional.empty();
         }
+
+        @Override
+        public RestorePlan planUndo(UndoTask task, KeyReader now) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public List<RestoreItem> differences(UndoTask task, KeyReader now) {
+            return List.of();
+        }
     }
 
     private static ByteString bytes(String text) {
@@ -161,7 +174,7 @@ class SpecChangesTest {
     }
 
     private void tell(List<Deletion> deletions) throws IOException {
-        open.recorder().record(new News(toldRevision, revision, deletions), revision);
+        open.recorder().record(new News(toldRevision, revision, deletions, Timing.LIVE), revision);
         toldRevision = revision;
     }
 

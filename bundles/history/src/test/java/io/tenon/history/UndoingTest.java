@@ -24,8 +24,10 @@ import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.history.HistoryKeeper.News;
+import io.tenon.spi.history.HistoryKeeper.Timing;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.RestorePlan;
+import io.tenon.spi.history.UndoTask;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
@@ -62,7 +64,7 @@ class UndoingTest {
     private long toldRevision;
     private RecorderThread.Opened open;
 
-    /** Has only the methods that an interpreter had before there was an undo. */
+    /** Knows the keys below its prefix, follows no changes, and plans nothing. */
     private static final class WithoutUndo implements KeyInterpreter {
         @Override
         public ByteString prefix() {
@@ -113,6 +115,16 @@ class UndoingTest {
         public Optional<String> summarize(ByteString value) {
             return Optional.empty();
         }
+
+        @Override
+        public RestorePlan planUndo(UndoTask task, KeyReader now) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public List<RestoreItem> differences(UndoTask task, KeyReader now) {
+            return List.of();
+        }
     }
 
     private static ByteString bytes(String text) {
@@ -156,7 +168,7 @@ class UndoingTest {
     }
 
     private void tell(List<Deletion> deletions) throws IOException {
-        open.recorder().record(new News(toldRevision, revision, deletions), revision);
+        open.recorder().record(new News(toldRevision, revision, deletions, Timing.LIVE), revision);
         toldRevision = revision;
     }
 
@@ -179,7 +191,8 @@ class UndoingTest {
         var member = new Restoration.Member(keyspace.node(), open, folder, new ReentrantLock(), Optional.empty(),
                 () -> new ScheduledSnapshots.Listing(List.of(), List.of()));
         var request = new UndoRequest(target, UndoRequest.Filter.ALL, mode, leaseless, created);
-        var options = new RestoreOptions(Optional.empty(), Optional.empty(), handling, Duration.ZERO, Optional.empty(), OptionalLong.empty());
+        var options = new RestoreOptions(Optional.empty(), Optional.empty(), handling, Duration.ZERO, Optional.empty(), OptionalLong.empty(),
+                RestoreOptions.Leased.LEAVE);
         return new Undoing(member, request, options, new RestoreListener() {
             @Override
             public void onProgress(RestoreResult soFar) {

@@ -181,8 +181,8 @@ public final class KubernetesInterpreter implements KeyInterpreter {
     }
 
     @Override
-    public Optional<List<RestoreItem>> differences(UndoTask task, KeyReader now) {
-        return Optional.of(new TargetComparison(task, now).differences());
+    public List<RestoreItem> differences(UndoTask task, KeyReader now) {
+        return new TargetComparison(task, now).differences();
     }
 
     @Override

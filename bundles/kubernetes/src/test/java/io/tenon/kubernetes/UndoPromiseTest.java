@@ -78,7 +78,7 @@ class UndoPromiseTest {
     }
 
     private List<String> differences() {
-        return names(interpreter.differences(new UndoTask(1, keys), cluster).orElseThrow().stream().filter(item -> item.outcome() != Outcome.UNCHANGED));
+        return names(interpreter.differences(new UndoTask(1, keys), cluster).stream().filter(item -> item.outcome() != Outcome.UNCHANGED));
     }
 
     private static String claim(String metadata) {
@@ -360,7 +360,7 @@ class UndoPromiseTest {
         cluster.put("replicasets/default/web", object("ReplicaSet", "r", "", "'spec':{'replicas':1}"));
         deleted("pods/default/old", marked, marked);
         assertEquals(List.of("SKIP old"), differences());
-        assertEquals(Optional.of(List.of()), interpreter.differences(new UndoTask(100, keys), cluster));
+        assertEquals(List.of(), interpreter.differences(new UndoTask(100, keys), cluster));
     }
 
     @Test
@@ -430,7 +430,7 @@ class UndoPromiseTest {
                 object("Deployment", "w", "'annotations':{'deployment.kubernetes.io/revision':'2'}", "'status':2"));
         assertEquals(List.of(), differences());
         assertEquals(List.of("another metadata.finalizers", "another spec.taints", "another metadata.uid", "gone"),
-                interpreter.differences(new UndoTask(1, keys), cluster).orElseThrow().stream().map(RestoreItem::reason).toList());
+                interpreter.differences(new UndoTask(1, keys), cluster).stream().map(RestoreItem::reason).toList());
     }
 
     @Test
@@ -472,7 +472,7 @@ class UndoPromiseTest {
     @Test
     void jobThatHasFailedInTheSpanIsListed() {
         changed("jobs/default/j", object("Job", "j", "", ""), object("Job", "j", "", "'status':{'conditions':[{'type':'Failed','status':'True'}]}"));
-        assertEquals(List.of("UNCHANGED j"), names(interpreter.differences(new UndoTask(1, keys), cluster).orElseThrow().stream()));
+        assertEquals(List.of("UNCHANGED j"), names(interpreter.differences(new UndoTask(1, keys), cluster).stream()));
     }
 
     @Test

@@ -13,6 +13,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TimesTest {
     private static final ZonedDateTime NOW = ZonedDateTime.parse("2026-03-29T12:00:00+02:00[Europe/Berlin]");
 
+    void usualSpellingIsRead(String text, Instant expected) {
+        assertEquals(Optional.of(expected), Times.parse(text, NOW));
+    }
+
     @ParameterizedTest
     @CsvSource({"2w, 2026-03-15T10:00:00Z", "1h30m, 2026-03-29T08:30:00Z", "10 minutes ago, 2026-03-29T09:50:00Z", "3 days ago, 2026-03-26T10:00:00Z",
         "1.5 s ago, 2026-03-29T09:59:58.500Z", "1dago, 2026-03-28T10:00:00Z", "0s, 2026-03-29T10:00:00Z"})
@@ -46,7 +50,8 @@ class TimesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0", "1769828130", "-10m", "+10m", "1d-2d", "2026-02-30", "02-30 01:00", "03-28", "20261331T025530Z", "10:00+25", "now ago"})
+    @ValueSource(strings = {"0", "1769828130", "-10m", "+10m", "1d-2d", "2026-02-30", "02-30 01:00", "03-28", "20261331T025530Z", "10:00+25", "now ago",
+        "", "ago", "12", "25:00", "2026-02-30T01:00", "yesterday", "1h30"})
     void otherTextIsNoTime(String text) {
         assertEquals(Optional.empty(), Times.parse(text, NOW));
     }

@@ -37,25 +37,4 @@ public final class HttpResponses {
         }
         plain(response, HttpStatus.METHOD_NOT_ALLOWED_405, "Method Not Allowed", callback);
     }
-
-    /**
-     * A string as a JSON literal, escaped as Go's encoder escapes it.
-     *
-     * @deprecated Use {@code JsonStrings} of the kernel's API. Released bundles call this method, and a library cannot call the kernel.
-     */
-    @Deprecated
-    public static String quoted(String value) {
-        var out = new StringBuilder(value.length() + 2).append('"');
-        value.chars().forEach(character -> {
-            switch (character) {
-                case '"', '\\' -> out.append('\\').append((char) character);
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                case '<', '>', '&' -> out.append("\\u%04x".formatted(character));
-                default -> out.append(character < ' ' ? "\\u%04x".formatted(character) : String.valueOf((char) character));
-            }
-        });
-        return out.append('"').toString();
-    }
 }

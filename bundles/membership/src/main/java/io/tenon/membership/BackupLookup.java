@@ -45,7 +45,7 @@ final class BackupLookup implements Supplier<Finding> {
         }
         Optional<BackedUpClusters> target = service.get();
         if (target.isEmpty()) {
-            return new Finding.Unknown("the bundle backup has not started, or is too old to list " + url);
+            return new Finding.Unknown("the bundle backup has not started, and cannot list " + url);
         }
         if (!isListing && newerThan(PAUSE_NANOS).isEmpty()) {
             isListing = true;

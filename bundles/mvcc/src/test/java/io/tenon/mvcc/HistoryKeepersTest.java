@@ -279,7 +279,7 @@ class HistoryKeepersTest {
         RecordingKeeper second = new RecordingKeeper();
         node.mvcc.bindKeeper(second);
         tickFor(node, 3);
-        assertEquals(List.of(new HistoryKeeper.News(3, 3, List.of())), second.news.stream().filter(news -> news.timing() == Timing.LIVE).toList());
+        assertEquals(List.of(new HistoryKeeper.News(3, 3, List.of(), Timing.LIVE)), second.news.stream().filter(news -> news.timing() == Timing.LIVE).toList());
     }
 
     @Test
@@ -292,7 +292,7 @@ class HistoryKeepersTest {
         member.keepers.add(member.keeper);
         member.tickAt(3);
         assertEquals(List.of(Timing.LIVE), member.timingsOfDeletions());
-        assertEquals(List.of(new HistoryKeeper.News(2, 2, List.of())), first.news);
+        assertEquals(List.of(new HistoryKeeper.News(2, 2, List.of(), Timing.LIVE)), first.news);
     }
 
     @Test

@@ -252,7 +252,7 @@ final class RolloutAgent {
             // While the bundle raft is replaced, there is no status. A member that does not know its role must not lead.
             Optional<ConsensusStatus> status = host.consensus();
             consensus = status.orElse(new ConsensusStatus(consensus.id(), ConsensusStatus.Role.FOLLOWER, 0, consensus.term(), consensus.commit(),
-                    consensus.lastIndex(), consensus.learner(), consensus.rules()));
+                    consensus.lastIndex(), consensus.learner(), consensus.rules(), consensus.lastTerm()));
             Optional<MemberTask> next = machine.step(host.condition(consensus, saved.adopted()), now, System.currentTimeMillis());
             pending = next.isPresent() ? next : pending;
             isObserved = machine.isObserved();

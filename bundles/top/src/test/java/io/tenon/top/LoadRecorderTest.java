@@ -87,6 +87,21 @@ class LoadRecorderTest {
         public Optional<ByteString> valueBefore(ByteString key, long revision) {
             throw new AssertionError("top needs no earlier values");
         }
+
+        @Override
+        public DeletedPage deleted(Place from, long toRevision) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long deletedFrom() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public List<KeyRevision> revisions(ByteString key) {
+            return List.of();
+        }
     }
 
     private static ByteString bytes(String text) {
@@ -289,7 +304,7 @@ class LoadRecorderTest {
             pass(Duration.ofMillis(300));
             list.pause(100);
         }
-        assertEquals(new Load(0, 0, 0, 400, 1_201_000, 0, 0, 0), recent(View.REQUESTS, Measure.TIME).rows().getFirst().load());
+        assertEquals(new Load(0, 0, 0, 400, 1_201_000, 0, 0, 0, 0), recent(View.REQUESTS, Measure.TIME).rows().getFirst().load());
         list.end(CallOutcome.answered(1, 500));
         assertEquals(new Load(1, 0, 10, 500, 1_502_000, 0, 0, 0, 31), recent(View.REQUESTS, Measure.TIME).rows().getFirst().load());
     }

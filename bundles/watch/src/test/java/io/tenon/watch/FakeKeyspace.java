@@ -161,4 +161,19 @@ final class FakeKeyspace implements KeyHistory {
         lookups++;
         return revision - 1 < compacted ? Optional.empty() : before(key, revision).map(KeyValue::toByteString);
     }
+
+    @Override
+    public DeletedPage deleted(Place from, long toRevision) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long deletedFrom() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public List<KeyRevision> revisions(ByteString key) {
+        return List.of();
+    }
 }

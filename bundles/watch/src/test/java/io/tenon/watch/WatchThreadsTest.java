@@ -220,6 +220,21 @@ class WatchThreadsTest {
         public Optional<ByteString> valueBefore(ByteString key, long revision) {
             return Optional.of(changes[(int) revision - 8].kv());
         }
+
+        @Override
+        public DeletedPage deleted(Place from, long toRevision) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long deletedFrom() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public List<KeyRevision> revisions(ByteString key) {
+            return List.of();
+        }
     }
 
     /** One thread per loop. */

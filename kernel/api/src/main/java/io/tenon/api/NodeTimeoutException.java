@@ -2,7 +2,7 @@ package io.tenon.api;
 
 /**
  * A thread has waited too long for a part of the node, for example because the disk is stalled. This is no bug, and the operation may still be carried out. It
- * extends {@link IllegalStateException} because released contracts name that type for a timeout.
+ * extends {@link IllegalStateException} because the contracts name that type for a timeout.
  */
 public final class NodeTimeoutException extends IllegalStateException {
     private static final long serialVersionUID = 1L;

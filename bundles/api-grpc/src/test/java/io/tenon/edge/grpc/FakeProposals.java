@@ -119,4 +119,24 @@ final class FakeProposals implements Proposals, KeyHistory, Auth {
                                    Reply<AuthUserChangePasswordResponse> reply) {
         reply.accept(AuthUserChangePasswordResponse.getDefaultInstance());
     }
+
+    @Override
+    public void digest(Reply<AuthDigest> reply) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public DeletedPage deleted(Place from, long toRevision) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long deletedFrom() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public List<KeyRevision> revisions(ByteString key) {
+        return List.of();
+    }
 }

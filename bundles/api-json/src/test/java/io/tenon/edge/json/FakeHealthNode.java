@@ -82,4 +82,9 @@ public final class FakeHealthNode implements LeaderView, LocalHealth {
     public void range(RangeRequest request, CallContext context, Reply<RangeResult> reply) {
         answer(reply, new RangeResult(ResponseHeader.getDefaultInstance(), List.of(), false, 0));
     }
+
+    @Override
+    public boolean isLogStalled() {
+        return false;
+    }
 }

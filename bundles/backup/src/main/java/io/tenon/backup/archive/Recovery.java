@@ -206,7 +206,7 @@ public final class Recovery {
         Replay.Visitor visitor = row -> {
             if (row.key().equals(key) && row.revision() <= lastRevision) {
                 found.add(new KeyVersion(row.revision(), row.time(), row.isTombstone() ? Optional.empty()
-                        : Optional.of(KeyValue.parseFrom(row.kv()).getValue()), row.lease(), List.of()));
+                        : Optional.of(KeyValue.parseFrom(row.kv()).getValue()), row.lease(), List.of(), Optional.empty()));
             }
         };
         ChainFinder finder = new ChainFinder(timeline, progress);

@@ -122,7 +122,7 @@ public final class Undeletions {
     /** Gives one key an earlier version, with the checks of an undo. */
     public void revert(Exchange exchange, Mode mode) throws InterruptedException {
         var version = new UndoRequest.Version(exchange.key("key"), exchange.number("revision"));
-        var request = new UndoRequest(version, UndoRequest.Filter.ALL, mode, leaseless(exchange));
+        var request = new UndoRequest(version, UndoRequest.Filter.ALL, mode, leaseless(exchange), UndoRequest.Created.KEEP);
         if (exchange.caller().isRoot()) {
             undo(exchange, request, _ -> { });
         } else {

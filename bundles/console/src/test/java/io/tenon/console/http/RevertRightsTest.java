@@ -86,7 +86,7 @@ class RevertRightsTest {
         whileUndoWaits.run();
         ((RestoreListener) arguments[2]).onOrigin(RestoreOrigin.exact(source));
         isWritten = true;
-        return new UndoResult(new RestoreResult(1, 1, 0, 0, 0, 0, 0, 0, 0), Optional.empty(), List.of());
+        return new UndoResult(new RestoreResult(1, 1, 0, 0, 0, 0, 0, 0, 0, 0, List.of()), Optional.empty(), List.of());
     }
 
     private String revert() throws IOException {

@@ -55,7 +55,7 @@ class CoordinatorTest {
     }
 
     private String decisionAt(Duration time) {
-        ConsensusStatus leader = new ConsensusStatus(1, ConsensusStatus.Role.LEADER, 1, 2, COMMIT, COMMIT, false, Set.of());
+        ConsensusStatus leader = new ConsensusStatus(1, ConsensusStatus.Role.LEADER, 1, 2, COMMIT, COMMIT, false, Set.of(), 0);
         return coordinator.next(new ClusterView(CLUSTER, members, list, survey), leader, time.toNanos())
                 .map(change -> change.kind() + " " + change.member().id()).orElse("nothing");
     }

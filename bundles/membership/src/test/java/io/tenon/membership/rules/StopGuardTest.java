@@ -103,7 +103,7 @@ class StopGuardTest {
         @Override
         public Optional<MemberRounds.Progress> progress() {
             ConsensusStatus.Role role = leader == id ? ConsensusStatus.Role.LEADER : ConsensusStatus.Role.FOLLOWER;
-            ConsensusStatus status = new ConsensusStatus(id, role, cutOff ? 0 : leader, 2, COMMIT, COMMIT, false, Set.of());
+            ConsensusStatus status = new ConsensusStatus(id, role, cutOff ? 0 : leader, 2, COMMIT, COMMIT, false, Set.of(), 0);
             return applicant ? Optional.empty() : Optional.of(new MemberRounds.Progress(9, status, applied));
         }
 

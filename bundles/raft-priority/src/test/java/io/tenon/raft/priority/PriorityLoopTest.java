@@ -63,7 +63,7 @@ class PriorityLoopTest {
 
         @Override
         public Optional<ConsensusStatus> consensus() {
-            return Optional.of(new ConsensusStatus(1, leader == 1 ? Role.LEADER : Role.FOLLOWER, leader, 1, 1, 1, false, Set.of()));
+            return Optional.of(new ConsensusStatus(1, leader == 1 ? Role.LEADER : Role.FOLLOWER, leader, 1, 1, 1, false, Set.of(), 0));
         }
 
         @Override

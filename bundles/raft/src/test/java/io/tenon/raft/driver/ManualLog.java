@@ -8,9 +8,11 @@ import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogRecovery;
 import io.tenon.spi.log.LogSession;
+import io.tenon.spi.state.Handover;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A log whose disk works only when the test says so. */
 final class ManualLog implements LogSession {
@@ -110,5 +112,11 @@ final class ManualLog implements LogSession {
 
     @Override
     public void close() {
+    }
+
+    @Override
+    public Optional<Handover> handOver() {
+        close();
+        return Optional.empty();
     }
 }

@@ -37,7 +37,7 @@ class NoLeaderWarningTest {
         var warning = new NoLeaderWarning(Duration.ofSeconds(1), electionTicks);
         for (int ticks : outageTicks) {
             for (int tick = 0; tick < ticks + 2; tick++) {
-                warning.tick(new ConsensusStatus(1, ConsensusStatus.Role.FOLLOWER, tick < ticks ? 0 : 2, 7, 0, 0, false, Set.of()));
+                warning.tick(new ConsensusStatus(1, ConsensusStatus.Role.FOLLOWER, tick < ticks ? 0 : 2, 7, 0, 0, false, Set.of(), 0));
             }
         }
         return recorded.list.stream().map(event -> event.getLevel() + " " + event.getFormattedMessage().replaceFirst(" hint=.*", "")).toList();

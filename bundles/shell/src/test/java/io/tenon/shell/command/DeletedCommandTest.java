@@ -25,7 +25,8 @@ class DeletedCommandTest {
     void controlCharactersOfKeysAreNotPrinted() throws InterruptedException {
         ByteString key = ByteString.copyFromUtf8("/registry/pods/a\u001b[2J\u009b/web");
         DeletedGroup group = new DeletedGroup(1, Instant.EPOCH, 2, ByteString.copyFromUtf8("/registry/"), "a\u001b[2J\u009b", key, key,
-                DeletedGroup.Request.KEYS, "", DeletedGroup.Values.BIN);
+                DeletedGroup.Request.KEYS, "", DeletedGroup.Values.BIN, "", false,
+                DeletedGroup.Undone.NO, Optional.empty());
         Report report = DeletedCommand.report(new FixedRecovery(List.of(group)), "", 20, View.DELETIONS);
         assertTrue(report.text().contains("/registry/*/a\\x1b\\x5b2J\\xc2\\x9b/"), report::text);
         assertEquals(0, (report.text() + report.json()).chars().filter(one -> Character.isISOControl(one) && one != '\n').count());
@@ -33,7 +34,8 @@ class DeletedCommandTest {
 
     private static Report report(DeletedGroup.Request request, String user) throws InterruptedException {
         ByteString key = ByteString.copyFromUtf8("/a");
-        DeletedGroup group = new DeletedGroup(1, Instant.EPOCH, 1, key, "", key, key, request, user, DeletedGroup.Values.BIN);
+        DeletedGroup group = new DeletedGroup(1, Instant.EPOCH, 1, key, "", key, key, request, user, DeletedGroup.Values.BIN, "", false,
+                DeletedGroup.Undone.NO, Optional.empty());
         return DeletedCommand.report(new FixedRecovery(List.of(group)), "", 20, View.DELETIONS);
     }
 
@@ -50,7 +52,8 @@ class DeletedCommandTest {
     @CsvSource({"'', a, true, a", "'', a b, false, 'a, b and unknown'", "several, a b, true, 'a, b'", "root, root, false, root", "'', a b c d, true, several"})
     void auditLogsNameClientsButHideNoUnknownOne(String user, String names, boolean isComplete, String shown) {
         ByteString key = ByteString.copyFromUtf8("/a");
-        var group = new DeletedGroup(1, Instant.EPOCH, 9, key, "", key, key, DeletedGroup.Request.KEYS, user, DeletedGroup.Values.BIN);
+        var group = new DeletedGroup(1, Instant.EPOCH, 9, key, "", key, key, DeletedGroup.Request.KEYS, user, DeletedGroup.Values.BIN, "", false,
+                DeletedGroup.Undone.NO, Optional.empty());
         var authors = new DeletionAuthors(Map.of(1L, new DeletionAuthors.Clients(List.of(names.split(" ", -1)), isComplete)), List.of());
         assertEquals(shown, DeletedCommand.by(List.of(group), authors).text());
     }
@@ -58,7 +61,8 @@ class DeletedCommandTest {
     private static DeletedGroup action(long number, long keys, String namespace, String title) {
         ByteString key = ByteString.copyFromUtf8("/registry/secrets/" + namespace + "/db");
         return new DeletedGroup(number, Instant.EPOCH, keys, ByteString.copyFromUtf8("/registry/"), namespace, key, key, DeletedGroup.Request.KEYS, "",
-                DeletedGroup.Values.BIN, title);
+                DeletedGroup.Values.BIN, title, false,
+                DeletedGroup.Undone.NO, Optional.empty());
     }
 
     @ParameterizedTest

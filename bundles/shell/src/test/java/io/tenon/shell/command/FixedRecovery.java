@@ -1,13 +1,24 @@
 package io.tenon.shell.command;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.history.ChangeAuthors;
+import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.DeletedGroup;
+import io.tenon.api.history.DeletionAuthors;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.KeyVersion;
+import io.tenon.api.history.PurgeRequest;
+import io.tenon.api.history.PurgeResult;
+import io.tenon.api.history.RestoreListener;
+import io.tenon.api.history.RestoreOptions;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreResult;
+import io.tenon.api.history.UndoRequest;
+import io.tenon.api.history.UndoResult;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Has these deletions and versions, and restores one key at each call. */
@@ -27,12 +38,62 @@ record FixedRecovery(List<DeletedGroup> deleted, List<KeyVersion> stored, Option
     }
 
     @Override
-    public List<KeyVersion> versions(ByteString key, int most) {
+    public List<KeyVersion> versions(ByteString key, int most, Set<VersionOption> options) {
         return stored;
     }
 
     @Override
-    public RestoreResult restore(RestoreRequest request, Consumer<RestoreResult> progress) {
-        return new RestoreResult(1, 1, 10, 0, 0, 0, 0, 0, 0);
+    public RestoreResult restore(RestoreRequest request, RestoreOptions options, RestoreListener listener) {
+        return new RestoreResult(1, 1, 10, 0, 0, 0, 0, 0, 0, 0, List.of());
+    }
+
+    @Override
+    public boolean hasBackup() {
+        return false;
+    }
+
+    @Override
+    public List<KeyVersion> versionsWithBackup(ByteString key, int maxVersions, Set<VersionOption> options, Consumer<String> progress) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public PurgeResult purge(PurgeRequest request) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public UndoResult undo(UndoRequest request, RestoreOptions options, RestoreListener listener) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public UndoResult undoBy(String client, UndoRequest request, RestoreOptions options, RestoreListener listener) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<ChangeAuthors.Found> authors(List<Long> revisions) {
+        return Optional.empty();
+    }
+
+    @Override
+    public DeletionAuthors deletedBy(List<Long> numbers) throws InterruptedException {
+        return DeletionAuthors.NONE;
+    }
+
+    @Override
+    public Optional<DecodedValue> decode(ByteString value) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<String> summarize(ByteString value) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<TimedRevisions> revisionsBetween(Instant from, Instant to) {
+        throw new UnsupportedOperationException();
     }
 }

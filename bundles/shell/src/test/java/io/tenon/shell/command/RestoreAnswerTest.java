@@ -29,7 +29,8 @@ class RestoreAnswerTest {
     private List<String> lines(Optional<Duration> watched) {
         long restored = listing.count(Outcome.CREATE);
         return new RestoreAnswer(new RestoreAnswer.Kind(Mode.WRITE, Leaseless.LEAVE_OUT, Optional.empty()),
-                new RestoreResult(2, restored, 10, 0, 0, 0, 0, 0, 0), listing, new RestoreAnswer.Times(Duration.ZERO, watched), Optional.empty(), findings)
+                new RestoreResult(2, restored, 10, 0, 0, 0, 0, 0, 0, 0, List.of()), listing, new RestoreAnswer.Times(Duration.ZERO, watched),
+                Optional.empty(), findings)
                 .text(Optional.empty(), "undelete 1").lines().toList();
     }
 
@@ -60,7 +61,7 @@ class RestoreAnswerTest {
     }
 
     private List<String> linesOfUndo(String... unknown) {
-        RestoreResult result = new RestoreResult(0, 0, 0, 0, 0, 0, 0, 0, 0);
+        RestoreResult result = new RestoreResult(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, List.of());
         var undo = new UndoResult(result, Optional.of(new Revisions(5, 9)), List.of(unknown));
         return new RestoreAnswer(new RestoreAnswer.Kind(Mode.WRITE, Leaseless.LEAVE_OUT, Optional.of(undo)), result, listing,
                 new RestoreAnswer.Times(Duration.ZERO, Optional.empty()), Optional.empty(), findings)

@@ -19,12 +19,12 @@ class StatusCommandTest {
     @Test
     void runningNodeIsReported() {
         var rules = EnumSet.of(ElectionRule.RESIGN_WITHOUT_QUORUM, ElectionRule.POLL_BEFORE_CAMPAIGN);
-        var consensus = new ConsensusStatus(0x8e9e05c52164694dL, ConsensusStatus.Role.PRE_CANDIDATE, 0, 3, 17, 18, false, rules);
+        var consensus = new ConsensusStatus(0x8e9e05c52164694dL, ConsensusStatus.Role.PRE_CANDIDATE, 0, 3, 17, 18, false, rules, 0);
         var running = new NodeStatus.Running(new NodeIdentity(0x8e9e05c52164694dL, 0xcdf818194e3a8c32L), Optional.of(consensus), 17, 5,
                 new StorageStatus("mvstore", StorageStatus.State.DETACHED, 5L << 20, 1_000, 2L << 20));
         var status = new NodeStatus("one", "3.5.30", Optional.of("3.5.0"), Optional.of(running),
                 List.of(new OptionStatus("checkquorum", EnumSet.of(ElectionRule.RESIGN_WITHOUT_QUORUM), "Steps down " + "when nobody answers ".repeat(5)),
-                        new OptionStatus("prevote", Set.of(), "Switched off.")), List.of("local", "http"));
+                        new OptionStatus("prevote", Set.of(), "Switched off.")), List.of("local", "http"), Optional.empty());
         assertEquals("""
                 member              one
                 id                  8e9e05c52164694d
@@ -70,6 +70,6 @@ class StatusCommandTest {
                 cluster version  not decided
                 options          none
                 transports       none""",
-                StatusCommand.report(new NodeStatus("one", "3.5.30", Optional.empty(), Optional.empty(), List.of(), List.of())).text());
+                StatusCommand.report(new NodeStatus("one", "3.5.30", Optional.empty(), Optional.empty(), List.of(), List.of(), Optional.empty())).text());
     }
 }

@@ -1,9 +1,7 @@
 package io.tenon.api.auth;
 
 import io.tenon.api.CallContext;
-import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
-import io.tenon.api.StatusCode;
 import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
 import io.tenon.wire.etcdserverpb.AuthUserAddResponse;
 import io.tenon.wire.etcdserverpb.AuthUserChangePasswordRequest;
@@ -37,16 +35,12 @@ public interface Auth {
 
     /**
      * Checks a grant of a role or a permission before it is logged, against this member's state. Answers with the same entry, or refuses it as too large if
-     * the user or role could exceed {@link #MAX_ROW_BYTES}. A logged grant is applied whatever its size, as in etcd. Older bundles refuse none.
+     * the user or role could exceed {@link #MAX_ROW_BYTES}. A logged grant is applied whatever its size, as in etcd.
      */
-    default void checkGrant(InternalRaftRequest entry, Reply<InternalRaftRequest> reply) {
-        reply.accept(entry);
-    }
+    void checkGrant(InternalRaftRequest entry, Reply<InternalRaftRequest> reply);
 
-    /** A digest of all users and roles, by which members are compared. Refused by older bundles. */
-    default void digest(Reply<AuthDigest> reply) {
-        reply.refuse(Refusal.of(StatusCode.UNIMPLEMENTED, "etcdserver: the deployed auth service has no digest"));
-    }
+    /** A digest of all users and roles, by which members are compared. */
+    void digest(Reply<AuthDigest> reply);
 
     /**
      * Equal on all members that have applied the same changes.

@@ -28,9 +28,7 @@ public interface ChangeFeed {
      * The CRC-32C of the last entry with data up to an index, also a released one. Entries contain the ids of their requests, so two clusters differ in it
      * even after equal writes. Empty for an entry that is not applied yet, precedes the origin, or is not among the last 262,144.
      */
-    default OptionalInt checksum(long index) {
-        return OptionalInt.empty();
-    }
+    OptionalInt checksum(long index);
 
     /**
      * The entries after an index that have written rows: all, or the first ones that reach {@code maxBytes}.

@@ -102,11 +102,6 @@ public interface LoadReports {
     record Load(long calls, long refused, long requestBytes, long responseBytes, long timeMicros, long queuedMicros, long events, long eventBytes,
                 long workMicros) {
         /** No calls and no events. */
-        public static final Load NONE = new Load(0, 0, 0, 0, 0, 0, 0, 0);
-
-        /** A load whose work is unknown. */
-        public Load(long calls, long refused, long requestBytes, long responseBytes, long timeMicros, long queuedMicros, long events, long eventBytes) {
-            this(calls, refused, requestBytes, responseBytes, timeMicros, queuedMicros, events, eventBytes, 0);
-        }
+        public static final Load NONE = new Load(0, 0, 0, 0, 0, 0, 0, 0, 0);
     }
 }

@@ -1,7 +1,5 @@
 package io.tenon.api.command;
 
-import io.tenon.api.Refusal;
-import io.tenon.api.StatusCode;
 import io.tenon.api.contract.Contract;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -17,7 +15,7 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 @Contract(duringUpdate = Contract.DuringUpdate.REPEAT,
-        absent = "this request needs the bundle shell, which does not run or is too old; start or update it, or add it to the profile")
+        absent = "this request needs the bundle shell, which does not run; start it, or add it to the profile")
 public interface OperatorCommands {
 
     /** Lists all recorded deletions, as {@code deleted --all}. */
@@ -45,23 +43,13 @@ public interface OperatorCommands {
     String bundles() throws InterruptedException;
 
     /** Shows what the backups can recover, as {@code backup}. */
-    default String backups() throws InterruptedException {
-        throw tooOld();
-    }
+    String backups() throws InterruptedException;
 
     /** Saves a base or a snapshot, as {@code backup save}. This can take minutes. */
-    default String saveBackup() throws InterruptedException {
-        throw tooOld();
-    }
+    String saveBackup() throws InterruptedException;
 
     /** Verifies the continuous backup, as {@code backup verify}. This can take minutes. */
-    default String verifyBackup() throws InterruptedException {
-        throw tooOld();
-    }
-
-    private static RuntimeException tooOld() {
-        return Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle shell does not know backups; update it").asException();
-    }
+    String verifyBackup() throws InterruptedException;
 
     /** Starts a bundle, as {@code start ID}. Refuses an unknown id. */
     String startBundle(long id) throws InterruptedException;

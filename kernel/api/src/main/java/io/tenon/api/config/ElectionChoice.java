@@ -11,11 +11,6 @@ import java.util.Map;
  */
 public record ElectionChoice(boolean preVote, boolean firstAtOnce) {
 
-    /** The flags that are not given have their defaults. */
-    public ElectionChoice(boolean preVote) {
-        this(preVote, true);
-    }
-
     /** @param flags checked ones, as in {@link NodeConfig#flags()} */
     public static ElectionChoice of(Map<String, String> flags) {
         FlagValues values = FlagValues.checked(flags);

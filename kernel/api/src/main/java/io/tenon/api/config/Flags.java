@@ -100,11 +100,6 @@ public final class Flags {
         return Durations.parse(text).orElseThrow(() -> BadFlagException.refused("\"" + text + "\" is no duration"));
     }
 
-    /** The same as {@link #duration}. Released bundles call it. */
-    public static Duration durationWithDays(String text) {
-        return duration(text);
-    }
-
     /**
      * Reads the value of a flag that etcd or one of its tools has too. These take only Go's notation, which has no days.
      *

@@ -12,9 +12,7 @@ public interface LiveFlags {
     SortedMap<String, String> values();
 
     /** The value that was last {@linkplain #set set} since the node's start. A bundle reads it when it starts, so that its update keeps the value. */
-    default Optional<String> changed(String name) {
-        return Optional.empty();
-    }
+    Optional<String> changed(String name);
 
     /**
      * Changes a value, and logs the change.

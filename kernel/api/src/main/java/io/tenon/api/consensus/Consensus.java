@@ -36,23 +36,18 @@ public interface Consensus extends AutoCloseable {
 
     /**
      * This member is about to stop, or to replace a part that a leader needs. Until {@link #endLeaving} it does not campaign or accept leadership, unless it
-     * is the only voter. It still votes, and a leader still leads until it is told to transfer. Providers older than this method only call back.
+     * is the only voter. It still votes, and a leader still leads until it is told to transfer.
      *
      * @param confirmed called on the raft loop when this holds and {@link #status()} shows the role at that moment; returns at once; never called once this
      *                  is closed
      */
-    default void beginLeaving(Runnable confirmed) {
-        confirmed.run();
-    }
+    void beginLeaving(Runnable confirmed);
 
     /** Undoes {@link #beginLeaving}. */
-    default void endLeaving() {
-    }
+    void endLeaving();
 
     /** True while proposals of other members wait here for the end of a transfer, or for a leader; closing would lose them. A volatile read. */
-    default boolean holdsForwardedProposals() {
-        return false;
-    }
+    boolean holdsForwardedProposals();
 
     /**
      * Reports the progress of all members, by ascending id; empty unless this member leads, and when it is overloaded.
@@ -74,12 +69,8 @@ public interface Consensus extends AutoCloseable {
      */
     void afterReceived(Runnable then);
 
-    /**
-     * Most voters are connected: a member that has just started and knows no leader need not wait for its whole election timeout. Providers older than this
-     * method wait.
-     */
-    default void votersConnected() {
-    }
+    /** Most voters are connected: a member that has just started and knows no leader need not wait for its whole election timeout. */
+    void votersConnected();
 
     /** Messages to this member cannot be delivered at the moment. */
     void peerUnreachable(long peer);
@@ -92,21 +83,15 @@ public interface Consensus extends AutoCloseable {
 
     /**
      * True while the cluster has no other member, and had none when the entries after {@code index} were committed. A reader that has applied up to there knows
-     * every write that was acknowledged elsewhere. May be false although it is so, as with providers older than this method; a volatile read.
+     * every write that was acknowledged elsewhere. May be false although it is so; a volatile read.
      */
-    default boolean decidesAloneSince(long index) {
-        return false;
-    }
+    boolean decidesAloneSince(long index);
 
     /** True while a write of the log has waited for the disk for several election timeouts. A volatile read. */
-    default boolean isLogStalled() {
-        return false;
-    }
+    boolean isLogStalled();
 
-    /** How long the oldest write of the log has waited for the disk; zero with providers older than this method. A volatile read. */
-    default Duration logWait() {
-        return Duration.ZERO;
-    }
+    /** How long the oldest write of the log has waited for the disk. A volatile read. */
+    Duration logWait();
 
     /** The newest published status; a volatile read. */
     ConsensusStatus status();

@@ -1,7 +1,6 @@
 package io.tenon.api.deploy;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,9 +41,7 @@ public interface BundleChoices {
     List<PlannedBundle> bundles();
 
     /** Blocks like a change until the changes that are under way have ended. Until then, queries describe the state before them. */
-    default DeployOutcome awaitChanges() {
-        return new DeployOutcome.Done("no change is under way", Duration.ZERO);
-    }
+    DeployOutcome awaitChanges();
 
     /** One line for each conflict, outdated jar or change that waits. The log has each of them as a warning. */
     List<String> warnings();

@@ -24,18 +24,6 @@ import java.util.Optional;
 public record DeletedGroup(long number, Instant time, long keys, ByteString prefix, String namespace, ByteString first, ByteString last,
                            Request request, String user, Values values, String title, boolean isRoutine, Undone undone, Optional<Burst> burst) {
 
-    /** Neither routine, nor undone, nor in a burst. */
-    public DeletedGroup(long number, Instant time, long keys, ByteString prefix, String namespace, ByteString first, ByteString last, Request request,
-                        String user, Values values, String title) {
-        this(number, time, keys, prefix, namespace, first, last, request, user, values, title, false, Undone.NO, Optional.empty());
-    }
-
-    /** Without a title. */
-    public DeletedGroup(long number, Instant time, long keys, ByteString prefix, String namespace, ByteString first, ByteString last, Request request,
-                        String user, Values values) {
-        this(number, time, keys, prefix, namespace, first, last, request, user, values, "");
-    }
-
     /** Deletions without a pause between them: all with a number from the first to the last one, both included, that are not routine. */
     public record Burst(long firstNumber, long lastNumber) {
 

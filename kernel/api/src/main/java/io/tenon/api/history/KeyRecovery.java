@@ -1,8 +1,6 @@
 package io.tenon.api.history;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.Refusal;
-import io.tenon.api.StatusCode;
 import io.tenon.api.contract.Contract;
 import java.time.Instant;
 import java.util.List;
@@ -28,49 +26,31 @@ public interface KeyRecovery {
      *
      * @return a warning if recent deletions may be missing, for example without a quorum
      */
-    default Optional<String> awaitDeletions() throws InterruptedException {
-        return Optional.empty();
-    }
+    Optional<String> awaitDeletions() throws InterruptedException;
 
     /** The values that were saved before a compaction; empty without the bundle. */
     @Contract.EmptyIfAbsent
     Optional<BinSize> bin();
 
     /**
-     * Versions of a key that are still there, newest first.
+     * Versions of a key that are still there, newest first. The list ends when its values add up to 16 MiB.
      *
      * @param most at most this many
      */
-    List<KeyVersion> versions(ByteString key, int most);
-
-    /**
-     * As {@link #versions(ByteString, int)}, which has all options. The list ends when its values add up to 16 MiB.
-     *
-     * @throws io.tenon.api.RefusedException the deployed bundle is older than this method
-     */
-    default List<KeyVersion> versions(ByteString key, int most, Set<VersionOption> options) {
-        if (!options.contains(VersionOption.RECYCLE_BIN)) {
-            throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle history cannot leave out the recycle bin; update it").asException();
-        }
-        return versions(key, most);
-    }
+    List<KeyVersion> versions(ByteString key, int most, Set<VersionOption> options);
 
     /** Whether this member has a continuous backup, which has versions that the member no longer has. */
     @Contract.EmptyIfAbsent
-    default boolean hasBackup() {
-        return false;
-    }
+    boolean hasBackup();
 
     /**
-     * As {@link #versions(ByteString, int, Set)}, together with those in the continuous backup. Reading the backup may take minutes.
+     * As {@link #versions}, together with those in the continuous backup. Reading the backup may take minutes.
      *
      * @param progress gets a line about twice a second, on the calling thread
      * @throws io.tenon.api.RefusedException there is no backup, or it cannot be read; the message says why
      */
-    default List<KeyVersion> versionsWithBackup(ByteString key, int maxVersions, Set<VersionOption> options, Consumer<String> progress)
-            throws InterruptedException {
-        throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle history cannot read a backup; update it").asException();
-    }
+    List<KeyVersion> versionsWithBackup(ByteString key, int maxVersions, Set<VersionOption> options, Consumer<String> progress)
+            throws InterruptedException;
 
     /**
      * Removes deleted keys from this member's recycle bin and records, or only finds out what that would do. The removal is durable on return. After a failure
@@ -79,42 +59,26 @@ public interface KeyRecovery {
      * @throws io.tenon.api.RefusedException the deletion is unknown, or the files cannot be written; the message says why
      * @throws InterruptedException          the calling thread was interrupted; the purge may still be carried out
      */
-    default PurgeResult purge(PurgeRequest request) throws InterruptedException {
-        throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle history cannot purge; update it").asException();
-    }
+    PurgeResult purge(PurgeRequest request) throws InterruptedException;
 
     /**
      * Restores keys, or only finds out what that would do. Keys are written by transactions that change nothing if the key was changed meanwhile. If this ends
      * early, the same call continues where it ended. Blocks until the last key is written.
      *
-     * @param progress gets the state about twice a second, on the calling thread
+     * @param listener gets the outcome of each key, and the state about twice a second, on the calling thread
      * @throws io.tenon.api.RefusedException it cannot begin or continue; the message says what to do
      * @throws InterruptedException          the calling thread was interrupted; keys that were written stay
      */
-    RestoreResult restore(RestoreRequest request, Consumer<RestoreResult> progress) throws InterruptedException;
+    RestoreResult restore(RestoreRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException;
 
     /**
-     * As {@link #restore(RestoreRequest, Consumer)}, for a part of the keys, and with the outcome of each.
-     *
-     * @throws io.tenon.api.RefusedException also if the deployed bundle is older than this method and cannot restore a part
-     */
-    default RestoreResult restore(RestoreRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
-        if (options.namespace().isPresent() || options.selection().isPresent()) {
-            throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle history cannot restore a part; update it").asException();
-        }
-        return restore(request, listener::onProgress);
-    }
-
-    /**
-     * Undoes an accident, or only finds out what that would do. It writes and blocks like {@link #restore(RestoreRequest, RestoreOptions, RestoreListener)}.
+     * Undoes an accident, or only finds out what that would do. It writes and blocks like {@link #restore}.
      *
      * @param options without a namespace or another prefix
      * @throws io.tenon.api.RefusedException it cannot begin or continue; the message says what to do
      * @throws InterruptedException          the calling thread was interrupted; keys that were written stay
      */
-    default UndoResult undo(UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
-        throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle history has no undo; update it").asException();
-    }
+    UndoResult undo(UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException;
 
     /**
      * As {@link #undo}, for the changes that the audit logs ascribe to one client. {@link UndoResult#unknown} names the revisions without a known author, which
@@ -124,9 +88,7 @@ public interface KeyRecovery {
      * @param request for a span of time or of revisions
      * @throws io.tenon.api.RefusedException also if this member keeps no audit log, or no change of the span is known to be the client's
      */
-    default UndoResult undoBy(String client, UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
-        throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle history has no undo by client; update it").asException();
-    }
+    UndoResult undoBy(String client, UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException;
 
     /**
      * The clients that have made these revisions. Only the role {@code root} and the node's owner may see them.
@@ -134,37 +96,26 @@ public interface KeyRecovery {
      * @param revisions the first {@link ChangeAuthors#MAX_REVISIONS} are searched
      * @return empty if this member keeps no audit log
      */
-    default Optional<ChangeAuthors.Found> authors(List<Long> revisions) throws InterruptedException {
-        return Optional.empty();
-    }
+    Optional<ChangeAuthors.Found> authors(List<Long> revisions) throws InterruptedException;
 
     /** The clients that have made the deletions with these numbers. The search takes some seconds at most, and begins with the first number. */
-    default DeletionAuthors deletedBy(List<Long> numbers) throws InterruptedException {
-        return DeletionAuthors.NONE;
-    }
+    DeletionAuthors deletedBy(List<Long> numbers) throws InterruptedException;
 
     /** Decodes a stored object. Empty if no running bundle knows the value, also without the bundle {@code history}. */
     @Contract.EmptyIfAbsent
-    default Optional<DecodedValue> decode(ByteString value) {
-        return Optional.empty();
-    }
+    Optional<DecodedValue> decode(ByteString value);
 
     /** As {@link #decode}, but quick: a few words that name the object, without its content. */
     @Contract.EmptyIfAbsent
-    default Optional<String> summarize(ByteString value) {
-        return Optional.empty();
-    }
+    Optional<String> summarize(ByteString value);
 
     /**
      * The revisions that were made in a span of time. Times are recorded to the second, so the span is widened to whole seconds. An end at which this member
      * did not record is moved inwards.
      *
      * @return empty if no part of the span was recorded
-     * @throws io.tenon.api.RefusedException the deployed bundle is older than this method
      */
-    default Optional<TimedRevisions> revisionsBetween(Instant from, Instant to) {
-        throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed bundle history cannot find the revisions of a span; update it").asException();
-    }
+    Optional<TimedRevisions> revisionsBetween(Instant from, Instant to);
 
     /** The revisions from {@code first} to {@code last}, both included, were made in {@code [from, to)}. Without any, {@code last} is below {@code first}. */
     record TimedRevisions(Instant from, Instant to, long first, long last) {

@@ -17,11 +17,6 @@ import java.util.Optional;
 public record KeyVersion(long revision, Optional<Instant> time, Optional<ByteString> value, long lease, List<String> changes,
                          Optional<ObjectChange> objectChange) {
 
-    /** A version that is not known to be an object. */
-    public KeyVersion(long revision, Optional<Instant> time, Optional<ByteString> value, long lease, List<String> changes) {
-        this(revision, time, value, lease, changes, Optional.empty());
-    }
-
     /** How an object differs from the next older version that is still there. */
     public enum ObjectChange {
         /** The key did not exist before. */

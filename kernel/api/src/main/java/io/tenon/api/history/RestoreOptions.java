@@ -17,19 +17,9 @@ import java.util.OptionalLong;
  */
 public record RestoreOptions(Optional<String> namespace, Optional<Selection> selection, Handling handling, Duration watch, Optional<ByteString> into,
                              OptionalLong inexactRevision, Leased leased) {
-    /** All keys, and no watch. */
-    public static final RestoreOptions ALL = new RestoreOptions(Optional.empty(), Optional.empty(), Handling.INTERPRETED, Duration.ZERO);
-
-    /** Restores the keys under their own names, and writes only an exact state. */
-    public RestoreOptions(Optional<String> namespace, Optional<Selection> selection, Handling handling, Duration watch) {
-        this(namespace, selection, handling, watch, Optional.empty(), OptionalLong.empty());
-    }
-
-    /** Leaves the keys of living leases alone. */
-    public RestoreOptions(Optional<String> namespace, Optional<Selection> selection, Handling handling, Duration watch, Optional<ByteString> into,
-                          OptionalLong inexactRevision) {
-        this(namespace, selection, handling, watch, into, inexactRevision, Leased.LEAVE);
-    }
+    /** All keys under their own names, from an exact state, and no watch. */
+    public static final RestoreOptions ALL = new RestoreOptions(Optional.empty(), Optional.empty(), Handling.INTERPRETED, Duration.ZERO, Optional.empty(),
+            OptionalLong.empty(), Leased.LEAVE);
 
     /**
      * A key that a living lease holds, or would get back, may be a lock. A write would take it from its holder, or give it to a client that has released it.

@@ -21,11 +21,6 @@ import java.util.stream.Stream;
 public record RestoreResult(long total, long restored, long bytes, long withLease, long same, long changed, long leaseEnded, long gone,
                             long tooLarge, long deletedAgain, List<String> warnings) {
 
-    /** Without keys that were deleted again, and without warnings. */
-    public RestoreResult(long total, long restored, long bytes, long withLease, long same, long changed, long leaseEnded, long gone, long tooLarge) {
-        this(total, restored, bytes, withLease, same, changed, leaseEnded, gone, tooLarge, 0, List.of());
-    }
-
     /** The same result with further warnings, which come first. */
     public RestoreResult withWarnings(List<String> more) {
         return new RestoreResult(total, restored, bytes, withLease, same, changed, leaseEnded, gone, tooLarge, deletedAgain,

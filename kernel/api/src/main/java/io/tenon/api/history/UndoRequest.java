@@ -14,11 +14,6 @@ import java.util.Optional;
  */
 public record UndoRequest(Target target, Filter filter, Mode mode, Leaseless leaseless, Created created) {
 
-    /** Keeps created keys. */
-    public UndoRequest(Target target, Filter filter, Mode mode, Leaseless leaseless) {
-        this(target, filter, mode, leaseless, Created.KEEP);
-    }
-
     /** What happens to the keys that were created in a span. */
     public enum Created { KEEP, DELETE }
 

@@ -1,8 +1,6 @@
 package io.tenon.api.kv;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.Refusal;
-import io.tenon.api.StatusCode;
 import io.tenon.spi.state.Change;
 import java.util.List;
 import java.util.Optional;
@@ -50,19 +48,13 @@ public interface KeyHistory {
      * @param toRevision the last revision to read
      * @throws io.tenon.api.RefusedException {@link io.tenon.api.Refusals#COMPACTED} if it begins before {@link #deletedFrom}
      */
-    default DeletedPage deleted(Place from, long toRevision) {
-        throw Refusal.of(StatusCode.UNIMPLEMENTED, "the deployed keyspace does not list deletions").asException();
-    }
+    DeletedPage deleted(Place from, long toRevision);
 
-    /** The first revision whose deletions can be read; {@link Long#MAX_VALUE} with older keyspace bundles. */
-    default long deletedFrom() {
-        return Long.MAX_VALUE;
-    }
+    /** The first revision whose deletions can be read. */
+    long deletedFrom();
 
-    /** The revisions of a key that can still be read, newest first. Empty for a key that never had a value, and with older keyspace bundles. */
-    default List<KeyRevision> revisions(ByteString key) {
-        return List.of();
-    }
+    /** The revisions of a key that can still be read, newest first. Empty for a key that never had a value. */
+    List<KeyRevision> revisions(ByteString key);
 
     /**
      * A place among all changes.

@@ -32,10 +32,7 @@ public interface KeyValues {
     /** Linearizable unless the request says serializable. Short reads run on {@link CallContext#home()}, others on the worker pool. */
     void range(RangeRequest request, CallContext context, Reply<RangeResult> reply);
 
-    /**
-     * As {@link #range}, in pages, for {@code RangeStream}. Only in key order and without filters, as etcd has it. Refused by older keyspace
-     * bundles.
-     */
+    /** As {@link #range}, in pages, for {@code RangeStream}. Only in key order and without filters, as etcd has it. */
     default void rangePages(RangeRequest request, CallContext context, Reply<RangePages> reply) {
         reply.refuse(Refusal.of(StatusCode.UNIMPLEMENTED, "etcdserver: the deployed keyspace does not support pages"));
     }

@@ -29,7 +29,7 @@ public interface Leases {
 
     void revoke(LeaseRevokeRequest request, CallContext context, Reply<LeaseRevokeResponse> reply);
 
-    /** As {@link #revoke}, and tells whether keys were deleted. An older lease bundle does not know that, nor does one that is updated during the call. */
+    /** As {@link #revoke}, and tells whether keys were deleted. A lease bundle that is updated during the call does not know that. */
     default void revokeWithEffect(LeaseRevokeRequest request, CallContext context, Reply<Revocation> reply) {
         revoke(request, context, reply.step(response -> reply.accept(new Revocation(response, false))));
     }

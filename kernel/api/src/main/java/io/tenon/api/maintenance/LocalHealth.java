@@ -17,20 +17,14 @@ public interface LocalHealth {
     List<AlarmMember> activeAlarms();
 
     /** As {@link io.tenon.api.consensus.Consensus#isLogStalled}; false while no consensus runs. */
-    default boolean isLogStalled() {
-        return false;
-    }
+    boolean isLogStalled();
 
     /** The stalls that have lasted for several election timeouts. Empty while this member is not running. */
-    default List<Stall> stalls() {
-        return List.of();
-    }
+    List<Stall> stalls();
 
     /**
      * A stall for which the process should be restarted: it blocks requests, has lasted very long, and is neither work that is known to take long nor a
      * state that a restart would keep.
      */
-    default Optional<Stall> hang() {
-        return Optional.empty();
-    }
+    Optional<Stall> hang();
 }

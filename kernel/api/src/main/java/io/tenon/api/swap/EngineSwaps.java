@@ -35,9 +35,7 @@ public interface EngineSwaps {
     Optional<SwapProgress> progress();
 
     /** The store that is kept after a swap to an engine that Tenon does not ship; empty if there is none. Blocks on the disk. */
-    default Optional<PreviousStore> previous() {
-        return Optional.empty();
-    }
+    Optional<PreviousStore> previous();
 
     /**
      * Returns to the {@link #previous} store, without reading the engine that serves. Blocks while that store is checked. The decision is durable on return.
@@ -45,16 +43,12 @@ public interface EngineSwaps {
      *
      * @throws SwapRefusedException there is no such store, it is damaged, or its engine does not run
      */
-    default void revert() throws SwapRefusedException {
-        throw new SwapRefusedException("no previous store is kept");
-    }
+    void revert() throws SwapRefusedException;
 
     /**
      * Removes the {@link #previous} store. Blocks while all rows of the engine that serves are checked.
      *
      * @throws SwapRefusedException there is no such store, or the check has failed
      */
-    default void accept() throws SwapRefusedException, InterruptedException {
-        throw new SwapRefusedException("no previous store is kept");
-    }
+    void accept() throws SwapRefusedException, InterruptedException;
 }

@@ -19,7 +19,6 @@ public final class Durations {
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final long DAY_NANOS = 86_400 * SECOND_NANOS;
     private static final Pattern PART = Pattern.compile("(" + Amounts.NUMBER + ")([a-zµμ]+)");
-    private static final Pattern LEADING_DAYS = Pattern.compile("(?:[0-9]+w(?:eeks?)?)?(?:[0-9]+d(?:ays?)?)?");
     private static final Pattern SPLIT_NUMBER = Pattern.compile("[0-9.,] [0-9.,]");
 
     private Durations() {
@@ -39,13 +38,7 @@ public final class Durations {
         if (compact.startsWith("p") || compact.startsWith("-p")) {
             return parseIso(words);
         }
-        Matcher days = LEADING_DAYS.matcher(compact);
-        if (days.lookingAt() && days.end() > 0 && days.end() < compact.length()) {
-            // The released flags of the backup take any duration of Go after the days, also "1d-2h" and "1d0", and ignore all spaces.
-            return parseSigned(days.group()).flatMap(first -> parseSigned(compact.substring(days.end())).map(first::plus)).map(Durations::clamp);
-        }
-        boolean onlyDays = days.matches();
-        return !onlyDays && SPLIT_NUMBER.matcher(words).find() ? Optional.empty() : parseSigned(compact);
+        return SPLIT_NUMBER.matcher(words).find() ? Optional.empty() : parseSigned(compact);
     }
 
     /** Reads ISO 8601, which is how a {@link Duration} appears in a log line. */

@@ -16,9 +16,7 @@ public interface MessageSink {
     void send(List<Message> messages);
 
     /** How proposals can be forwarded to this member now. */
-    default Forwarding forwardingTo(long leader) {
-        return Forwarding.WITHOUT_TERM;
-    }
+    Forwarding forwardingTo(long leader);
 
     /** The ways to forward a proposal. */
     enum Forwarding {

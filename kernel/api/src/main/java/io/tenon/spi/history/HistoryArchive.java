@@ -43,9 +43,7 @@ public interface HistoryArchive {
      * Visits the state before a span of revisions, and then every write up to its last one. Rows of one key come by revision; older ones may come too. After a
      * damaged file the rows come again from other files.
      */
-    default void replay(long firstRevision, long lastRevision, Rows rows, Consumer<String> progress) throws IOException {
-        throw new IOException("the deployed bundle backup cannot read a span of revisions; update it");
-    }
+    void replay(long firstRevision, long lastRevision, Rows rows, Consumer<String> progress) throws IOException;
 
     /** Gets rows of the keyspace, on the calling thread. A key may be a view of a large buffer. */
     interface Rows {
@@ -57,15 +55,8 @@ public interface HistoryArchive {
         void onDeletion(long revision, ByteString key);
     }
 
-    /** The member's scheduled snapshots, newest first, whether or not it has a continuous backup. Lists their folder. */
-    default List<BackupStatus.Snapshot> snapshots() {
-        return List.of();
-    }
-
-    /** As {@link #snapshots}, but a folder that cannot be read is a failure, and does not pass for an empty one. */
-    default List<BackupStatus.Snapshot> listSnapshots() throws IOException {
-        return snapshots();
-    }
+    /** The member's scheduled snapshots, newest first, whether or not it has a continuous backup. Fails if their folder cannot be read. */
+    List<BackupStatus.Snapshot> listSnapshots() throws IOException;
 
     /** Deletions of keys that belong together, from the first to the last revision. */
     record Deletion(long firstRevision, long lastRevision, Members members) {

@@ -48,11 +48,6 @@ public interface HistoryKeeper {
      * @param deletions     ascending by revision; those of expired and revoked leases are left out
      */
     record News(long completeAfter, long revision, List<Deletion> deletions, Timing timing) {
-
-        /** Of revisions that were applied when they were made. */
-        public News(long completeAfter, long revision, List<Deletion> deletions) {
-            this(completeAfter, revision, deletions, Timing.LIVE);
-        }
     }
 
     /** When the revisions of news were made. */

@@ -1,8 +1,6 @@
 package io.tenon.spi.history;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.Refusal;
-import io.tenon.api.StatusCode;
 import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.wire.mvccpb.KeyValue;
@@ -100,18 +98,13 @@ public interface KeyInterpreter {
      *
      * @throws io.tenon.api.RefusedException nothing may be undone now; the message says what to do
      */
-    default RestorePlan planUndo(UndoTask task, KeyReader now) {
-        throw Refusal.of(StatusCode.FAILED_PRECONDITION, "the bundle that knows the keys below " + prefix().toStringUtf8()
-                + " is too old for undo; update it, or use undelete and restore").asException();
-    }
+    RestorePlan planUndo(UndoTask task, KeyReader now);
 
     /**
      * The objects that are not as they were at the start of a span, found without a plan. The outcome is {@code SKIP} if the application is expected to remove
-     * the difference soon, {@code UNCHANGED} if the difference is accepted, and otherwise {@code CONFLICT}. Empty if this interpreter cannot compare.
+     * the difference soon, {@code UNCHANGED} if the difference is accepted, and otherwise {@code CONFLICT}.
      */
-    default Optional<List<RestoreItem>> differences(UndoTask task, KeyReader now) {
-        return Optional.empty();
-    }
+    List<RestoreItem> differences(UndoTask task, KeyReader now);
 
     /** Why a planned value must not be written yet, as a part of a sentence. The restore asks again for some time, and then reports a conflict. */
     default Optional<String> delay(ByteString key, Supplier<ByteString> value, KeyReader now) {

@@ -50,7 +50,7 @@ public interface InspectedLog extends AutoCloseable {
     @Override
     void close();
 
-    /** For a log that is open already: a new one, or one of a provider that can only open and repair in one step. */
+    /** For a log that is open already, such as a new one. */
     static InspectedLog of(LogSession session) {
         return new InspectedLog() {
             private boolean passedOn;

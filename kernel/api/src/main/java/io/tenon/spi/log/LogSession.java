@@ -1,7 +1,6 @@
 package io.tenon.spi.log;
 
 import io.tenon.api.consensus.Entry;
-import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.spi.state.Handover;
 import java.util.List;
@@ -59,12 +58,9 @@ public interface LogSession extends AutoCloseable {
 
     /**
      * Closes the log like {@link #close}, and returns its state for {@link LogStore#takeOver}. Everything that was accepted is durable then. Empty if the log
-     * has failed or was closed before, and with providers older than this method.
+     * has failed or was closed before.
      */
-    default Optional<Handover> handOver() {
-        close();
-        return Optional.empty();
-    }
+    Optional<Handover> handOver();
 
     /** Writes what was accepted, syncs, closes the files and detaches the loop. Idempotent. */
     @Override

@@ -23,13 +23,9 @@ public interface LogStore {
      * As {@link #create}, for a member that begins with restored data, which the entries do not contain. The log never exists without its snapshot.
      *
      * @param snapshot at the last of the first entries
-     * @throws LogException also if the restore has left a log that this one must not replace, or if the provider is older than this method; nothing has
-     *                      changed then
+     * @throws LogException also if the restore has left a log that this one must not replace; nothing has changed then
      */
-    default LogSession createRestored(LogLocation location, LogBeginning beginning, Snapshot snapshot, LoopHost loops) throws LogException {
-        throw new LogException("the restored database has no log, and the deployed log cannot begin one; restore again with --wal-dir "
-                + location.walDirectory());
-    }
+    LogSession createRestored(LogLocation location, LogBeginning beginning, Snapshot snapshot, LoopHost loops) throws LogException;
 
     /**
      * Opens the log that is there: picks the newest snapshot that log and files agree on, checks every record after it, repairs a torn
@@ -38,22 +34,17 @@ public interface LogStore {
     LogSession open(LogLocation location, LoopHost loops) throws LogException;
 
     /**
-     * The first half of {@link #open}: reads and checks the log, and changes no file. Providers older than this method repair the log at once.
+     * The first half of {@link #open}: reads and checks the log, and changes no file.
      *
      * @param loops for the session that {@link InspectedLog#open} makes
      */
-    default InspectedLog inspect(LogLocation location, LoopHost loops) throws LogException {
-        return InspectedLog.of(open(location, loops));
-    }
+    InspectedLog inspect(LogLocation location, LoopHost loops) throws LogException;
 
     /**
      * Opens the log as {@link #open} does, but continues with the state that its last session, perhaps of another version, has
      * {@link LogSession#handOver handed over}: it does not read the whole log. The log has to be as that session left it, which is checked at its end.
      *
-     * @return empty if the format is unknown, if the log does not fit the state, or with providers older than this method; nothing has changed then, and
-     *         {@link #open} decides
+     * @return empty if the format is unknown, or if the log does not fit the state; nothing has changed then, and {@link #open} decides
      */
-    default Optional<LogSession> takeOver(LogLocation location, Handover state, LoopHost loops) throws LogException {
-        return Optional.empty();
-    }
+    Optional<LogSession> takeOver(LogLocation location, Handover state, LoopHost loops) throws LogException;
 }

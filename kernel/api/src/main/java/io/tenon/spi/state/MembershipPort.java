@@ -49,14 +49,10 @@ public interface MembershipPort {
      * The etcd release whose rules apply to entries. The cluster's version in the log decides it, so all members use the same one, whatever
      * version they report to clients. Thread-safe.
      */
-    default Compat release() {
-        return Compat.V3_5;
-    }
+    Compat release();
 
     /** Whether the other members apply a transaction by this rule. Ask only if its effect depends on that (ADR 21). May throw {@link #UNDECIDED}. */
-    default boolean peersFollow(PeerRule rule, ApplyContext context, InternalRaftRequest request) {
-        return rule == PeerRule.CHECKS_PERMISSIONS_OF_RANGES || release().atLeast(Compat.V3_7);
-    }
+    boolean peersFollow(PeerRule rule, ApplyContext context, InternalRaftRequest request);
 
     /**
      * Applies a request of the v2 API that is about the cluster: a member's attributes or the cluster's version, as etcd up to 3.5 logs

@@ -14,8 +14,7 @@ public interface SnapshotFollower {
      * etcd has applied entries to the store, and left this machine's rows as they were: the machine deletes them. Called after the restore and before
      * {@link StateMachine#restoreFromSnapshot}.
      */
-    default void forgetRows(ApplyContext context) {
-    }
+    void forgetRows(ApplyContext context);
 
     /** Whether the state is that of the last message, so that later entries are missing. */
     boolean isBehind();

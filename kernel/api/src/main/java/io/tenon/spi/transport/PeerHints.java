@@ -22,12 +22,8 @@ public interface PeerHints {
      *
      * @param admitted if it is empty, a member that starts does not serve clients, even if it is the only voter
      */
-    default void hint(List<PeerAddress> members, Set<Long> admitted) {
-        throw new UnsupportedOperationException("this provider cannot isolate a member");
-    }
+    void hint(List<PeerAddress> members, Set<Long> admitted);
 
     /** False while only some members are admitted, or none. */
-    default boolean admitsAll() {
-        return true;
-    }
+    boolean admitsAll();
 }

@@ -1,6 +1,5 @@
 package io.tenon.spi.watch;
 
-import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
 import io.tenon.api.watch.WatchSink;
 import io.tenon.api.watch.WatchersNow;
@@ -36,9 +35,7 @@ public interface WatchEngine {
      * @param most  limit of watchers that are listed; all are counted
      * @param reply on a thread of the engine; refused when the engine is handed over first
      */
-    default void watchers(int most, Reply<WatchersNow> reply) {
-        reply.refuse(Refusal.unknown("etcdserver: this watch engine does not list its watchers"));
-    }
+    void watchers(int most, Reply<WatchersNow> reply);
 
     /**
      * Stops sending and gives every watcher with its cursor (the revision it needs next) and what is not answered yet. When this returns

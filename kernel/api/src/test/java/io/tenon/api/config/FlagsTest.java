@@ -113,7 +113,7 @@ class FlagsTest {
         places.put("experimental-compact-hash-check-enabled",
                 new Place("true", config -> CorruptionChecks.of(config.flags()).compactionPeriod(), Duration.ofMinutes(1)));
         places.put("max-txn-ops", new Place("9", config -> config.limits().maxTxnOps(), 9));
-        places.put("enable-grpc-gateway", new Place("F", config -> GatewayChoice.of(config.flags()).enabled(), false));
+        places.put("enable-grpc-gateway", new Place("F", config -> Flags.isOn(config.flags(), "enable-grpc-gateway"), false));
         places.put("max-request-bytes", new Place("10", config -> config.limits().maxRequestBytes(), 10));
         places.put("max-concurrent-streams", new Place("11", config -> config.limits().maxConcurrentStreams(), 11L));
         places.put("grpc-keepalive-min-time", new Place("1m", config -> config.limits().keepaliveMinTime(), Duration.ofMinutes(1)));

@@ -21,9 +21,9 @@ class DurationsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"7D, P7D", "2 weeks 1 day, P15D", "1w1d12h, PT204H", "1d-2h, PT22H", "1d+2h, PT26H", "1d0, P1D", "1 0d, P10D", "1d 1 0h, PT34H",
-        "' 12H ', PT12H", "5min, PT5M", "2 d 1 h 3 min 4 s, P2DT1H3M4S", "999999s, PT999999S"})
-    void spellingOfAReleaseKeepsItsMeaning(String text, Duration expected) {
+    @CsvSource({"7D, P7D", "2 weeks 1 day, P15D", "1w1d12h, PT204H", "' 12H ', PT12H", "5min, PT5M",
+        "2 d 1 h 3 min 4 s, P2DT1H3M4S", "999999s, PT999999S"})
+    void caseAndSpacesBetweenPartsAreIgnored(String text, Duration expected) {
         assertEquals(Optional.of(expected), Durations.parse(text));
     }
 
@@ -50,7 +50,8 @@ class DurationsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", " ", "-", "5", "00", "h", "1h30", "1d5", "1,5h", "0,250s", "1 5m", "1y", "1 month", "1e3s", "--5s", "1h-5m", ".s", "p", "5m ago"})
+    @ValueSource(strings = {"", " ", "-", "5", "00", "h", "1h30", "1d5", "1,5h", "0,250s", "1 5m", "1y", "1 month", "1e3s", "--5s", "1h-5m", ".s", "p",
+        "5m ago", "1d-2h", "1d+2h", "1d0", "1 0d", "1d 1 0h"})
     void otherTextIsNoDuration(String text) {
         assertEquals(Optional.empty(), Durations.parse(text));
     }

@@ -170,7 +170,8 @@ final class FakePorts implements Ports {
 
         @Override
         public boolean peersFollow(PeerRule rule, ApplyContext context, InternalRaftRequest request) {
-            return ofEtcd.map(version -> version.atLeast(Compat.V3_7)).orElseGet(() -> MembershipPort.super.peersFollow(rule, context, request));
+            return ofEtcd.map(version -> version.atLeast(Compat.V3_7))
+                    .orElseGet(() -> rule == PeerRule.CHECKS_PERMISSIONS_OF_RANGES || release().atLeast(Compat.V3_7));
         }
 
         @Override

@@ -40,7 +40,7 @@ final class ObservedConsensus implements ConsensusProvider {
     public Consensus start(ConsensusStart start) {
         HardState state = start.hardState();
         Step step = new Step(start.id(), cluster, new ConsensusStatus(start.id(), ConsensusStatus.Role.FOLLOWER, 0, state.term(), state.commit(), 0, false,
-                start.rules()));
+                start.rules(), 0));
         cluster.tell(each -> each.resumed(start.id(), start.applied().index(), start.confState()));
         Consensus consensus = provider.start(new ConsensusStart(start.id(), start.hardState(), start.confState(), start.applied(), start.log(),
                 new Loops(start.loops(), step), new Messages(start, cluster), new Commits(start, step, cluster), start.heartbeatMillis(),

@@ -2,6 +2,7 @@ package io.tenon.simulator.member;
 
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.Entry;
+import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.simulator.check.LogModel;
 import io.tenon.simulator.check.ObservedCluster;
@@ -115,5 +116,10 @@ final class ObservedLog implements LogStore {
             }
             return accepted;
         });
+    }
+
+    @Override
+    public LogSession createRestored(LogLocation location, LogBeginning beginning, Snapshot snapshot, LoopHost loops) {
+        throw new UnsupportedOperationException();
     }
 }

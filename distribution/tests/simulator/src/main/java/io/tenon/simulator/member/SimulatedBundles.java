@@ -193,6 +193,21 @@ final class SimulatedBundles implements DeployedProviders {
         public Optional<ByteString> valueBefore(ByteString key, long revision) {
             return past().valueBefore(key, revision);
         }
+
+        @Override
+        public DeletedPage deleted(Place from, long toRevision) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long deletedFrom() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public List<KeyRevision> revisions(ByteString key) {
+            return List.of();
+        }
     }
 
     /** The transport of a simulated node. */

@@ -20,6 +20,7 @@ import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogLocation;
 import io.tenon.spi.log.LogSession;
 import io.tenon.spi.log.LogStore;
+import io.tenon.spi.state.Handover;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.RowKeys;
 import io.tenon.spi.storage.RowVisitor;
@@ -242,6 +243,11 @@ record MemberHistory(Path directory, List<Path> olderCopies, State truth, Map<St
         @Override
         public InspectedLog inspect(LogLocation location, LoopHost loops) throws LogException {
             return log.inspect(small(location), loops);
+        }
+
+        @Override
+        public Optional<LogSession> takeOver(LogLocation location, Handover state, LoopHost loops) {
+            return Optional.empty();
         }
     }
 

@@ -7,26 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.config.Flags;
-import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.disk.DurableFiles;
-import io.tenon.api.loop.LoopHost;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.rescue.MemberHistory.State;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.OfflineLog;
 import io.tenon.servers.Await;
 import io.tenon.spi.log.LogBeginning;
-import io.tenon.spi.log.LogException;
-import io.tenon.spi.log.LogIdentity;
-import io.tenon.spi.log.LogLocation;
-import io.tenon.spi.log.LogSession;
-import io.tenon.spi.log.LogStore;
 import io.tenon.wal.DamagedLog;
-import io.tenon.wal.WalStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -244,36 +235,6 @@ class ReplacedFoldersTest {
         assertTrue(refusal.contains("create the log in"), refusal);
         assertEquals(before, RescueTest.hashes(restored.resolve("member/snap")));
         assertEquals(saved, MemberHistory.served(restored));
-    }
-
-    /** Its log would lack the snapshot, and later members would get none of the restored keys. */
-    @Test
-    void logStoreOfAReleaseMakesNoLogForARestore() throws IOException {
-        make("mvstore");
-        Path wal = folder.resolve("wal");
-        NodeConfig config = Flags.parse(Map.of("data-dir", restored.toString(), "wal-dir", wal.toString()));
-        String refusal = assertThrows(IOException.class, () -> OfflineMember.start(config, new ReleasedLogStore(new WalStore())).close()).getMessage();
-        assertTrue(refusal.contains("restore again with --wal-dir " + wal), refusal);
-        assertFalse(Files.exists(wal));
-    }
-
-    /** Uses only the contracts that all releases have. */
-    private record ReleasedLogStore(LogStore log) implements LogStore {
-
-        @Override
-        public Optional<LogIdentity> identify(LogLocation location) throws LogException {
-            return log.identify(location);
-        }
-
-        @Override
-        public LogSession create(LogLocation location, LogBeginning beginning, LoopHost loops) throws LogException {
-            return log.create(location, beginning, loops);
-        }
-
-        @Override
-        public LogSession open(LogLocation location, LoopHost loops) throws LogException {
-            return log.open(location, loops);
-        }
     }
 
     @Test

@@ -32,18 +32,10 @@ public interface DatabaseForm {
     void read(Path file, ExportedRows rows) throws IOException;
 
     /** The snapshot that a received database stands for: that of its message, or a later one if the file is ahead and has all of that state (ADR 7). */
-    default Snapshot snapshotOf(Path file, Message message) throws IOException {
-        return message.snapshot();
-    }
+    Snapshot snapshotOf(Path file, Message message) throws IOException;
 
-    /**
-     * The snapshot with which a restore of a database begins the log of a new cluster of these members.
-     *
-     * @throws IOException the provider is older than this method
-     */
-    default Snapshot snapshotOfRestore(List<ClusterMember> members) throws IOException {
-        throw new IOException("the restored database has no log, and the deployed reader of databases cannot begin one; restore again with the --wal-dir");
-    }
+    /** The snapshot with which a restore of a database begins the log of a new cluster of these members. */
+    Snapshot snapshotOfRestore(List<ClusterMember> members) throws IOException;
 
     /** A database file that exists only while it is written. */
     interface DatabaseFile {

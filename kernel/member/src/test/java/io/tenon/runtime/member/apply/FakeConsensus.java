@@ -12,6 +12,7 @@ import io.tenon.api.consensus.ReadIndexReply;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.consensus.SnapshotOutcome;
 import io.tenon.spi.election.ElectionRule;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -113,11 +114,39 @@ final class FakeConsensus implements Consensus {
 
     @Override
     public ConsensusStatus status() {
-        return new ConsensusStatus(1, ConsensusStatus.Role.LEADER, 1, 2, index, index, false, Set.of());
+        return new ConsensusStatus(1, ConsensusStatus.Role.LEADER, 1, 2, index, index, false, Set.of(), 0);
     }
 
     @Override
     public void close() {
         // Holds nothing.
+    }
+
+    @Override
+    public void beginLeaving(Runnable confirmed) {
+        confirmed.run();
+    }
+
+    @Override
+    public void endLeaving() {
+    }
+
+    @Override
+    public boolean holdsForwardedProposals() {
+        return false;
+    }
+
+    @Override
+    public void votersConnected() {
+    }
+
+    @Override
+    public boolean isLogStalled() {
+        return false;
+    }
+
+    @Override
+    public Duration logWait() {
+        return Duration.ZERO;
     }
 }

@@ -18,11 +18,13 @@ import io.tenon.spi.log.LogAppend;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogRecovery;
 import io.tenon.spi.log.LogSession;
+import io.tenon.spi.state.Handover;
 import io.tenon.wire.raftpb.ConfChange;
 import io.tenon.wire.raftpb.ConfChangeType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -158,6 +160,12 @@ final class ImportedConfStateTest {
         @Override
         public void close() {
             // Nothing is open.
+        }
+
+        @Override
+        public Optional<Handover> handOver() {
+            close();
+            return Optional.empty();
         }
     }
 }

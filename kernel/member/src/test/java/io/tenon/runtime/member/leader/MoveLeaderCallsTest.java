@@ -34,7 +34,7 @@ class MoveLeaderCallsTest {
                 transferred.add(arguments[0]);
                 return null;
             }
-            return new ConsensusStatus(SELF, leader == SELF ? Role.LEADER : Role.FOLLOWER, leader, 2, 5, 5, false, Set.of());
+            return new ConsensusStatus(SELF, leader == SELF ? Role.LEADER : Role.FOLLOWER, leader, 2, 5, 5, false, Set.of(), 0);
         });
     }
 

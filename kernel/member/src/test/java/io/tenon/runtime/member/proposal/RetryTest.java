@@ -54,7 +54,8 @@ class RetryTest {
     void startConsensus() {
         pipeline.consensus().started((Consensus) Proxy.newProxyInstance(Consensus.class.getClassLoader(), new Class<?>[] {Consensus.class},
                 (_, method, arguments) -> method.getName().equals("status")
-                        ? new ConsensusStatus(1, ConsensusStatus.Role.FOLLOWER, leader, term, 0, 0, false, Set.of()) : proposed.add((Proposal) arguments[0])));
+                        ? new ConsensusStatus(1, ConsensusStatus.Role.FOLLOWER, leader, term, 0, 0, false, Set.of(), 0)
+                        : proposed.add((Proposal) arguments[0])));
     }
 
     private RecordedReply<?> propose(Kind kind, Precondition precondition) {

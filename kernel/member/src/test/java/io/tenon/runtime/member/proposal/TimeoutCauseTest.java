@@ -28,7 +28,7 @@ class TimeoutCauseTest {
             member -> connectedFor.containsKey(member) ? OptionalLong.of(connectedFor.get(member)) : OptionalLong.empty());
 
     private ConsensusStatus status() {
-        return new ConsensusStatus(SELF, leader == SELF ? Role.LEADER : Role.FOLLOWER, leader, 1, 1, 1, false, Set.of());
+        return new ConsensusStatus(SELF, leader == SELF ? Role.LEADER : Role.FOLLOWER, leader, 1, 1, 1, false, Set.of(), 0);
     }
 
     private Refusal proposedAt(long time) {

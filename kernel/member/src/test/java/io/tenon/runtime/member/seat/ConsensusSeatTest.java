@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.runtime.member.leader.LeadershipHandover.Reason;
 import io.tenon.spi.consensus.ConsensusProvider;
 import io.tenon.spi.consensus.MessageSink.Forwarding;
 import io.tenon.spi.election.ElectionOption;
 import io.tenon.spi.election.ElectionRule;
+import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogIdentity;
@@ -291,6 +293,16 @@ class ConsensusSeatTest {
                 session.close();
                 return Optional.of(new Handover("log", 1, name));
             });
+        }
+
+        @Override
+        public LogSession createRestored(LogLocation location, LogBeginning beginning, Snapshot snapshot, LoopHost loops) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public InspectedLog inspect(LogLocation location, LoopHost loops) throws LogException {
+            return InspectedLog.of(open(location, loops));
         }
     }
 

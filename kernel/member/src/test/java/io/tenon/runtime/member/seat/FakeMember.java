@@ -28,6 +28,7 @@ import io.tenon.runtime.member.peer.Transports;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.runtime.member.storage.FakeEngineSession;
 import io.tenon.spi.consensus.ConsensusProvider;
+import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogRecovery;
@@ -48,6 +49,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -193,10 +195,14 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
 
     LogStore log(String name) {
         return (LogStore) proxy((_, method, _) -> switch (method.getName()) {
-            case "identify" -> java.util.Optional.empty();
+            case "identify" -> Optional.empty();
             case "create", "open" -> {
                 happened.add(name + " opened");
                 yield session(name);
+            }
+            case "inspect" -> {
+                happened.add(name + " opened");
+                yield InspectedLog.of(session(name));
             }
             default -> throw new AssertionError(method);
         }, LogStore.class);
@@ -209,7 +215,7 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
             case "recovery" -> found;
             case "firstIndex" -> 1L;
             case "lastIndex" -> applied;
-            case "close" -> happened.add(name + " closed") ? null : name;
+            case "close", "handOver" -> happened.add(name + " closed") ? Optional.empty() : name;
             default -> throw new AssertionError(method);
         }, LogSession.class);
     }
@@ -230,7 +236,13 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
                     yield name;
                 }
                 case "close" -> happened.add(name + " closed") ? null : name;
-                case "applied" -> null;
+                case "beginLeaving" -> {
+                    ((Runnable) arguments[0]).run();
+                    yield name;
+                }
+                case "holdsForwardedProposals", "decidesAloneSince", "isLogStalled" -> false;
+                case "logWait" -> Duration.ZERO;
+                case "applied", "endLeaving", "votersConnected" -> null;
                 default -> throw new AssertionError(method);
             }, Consensus.class);
         };
@@ -238,9 +250,9 @@ final class FakeMember implements WaitStrategy, DeployedProviders {
 
     private ConsensusStatus status() {
         if (winsAtNanos.isPresent() && host.nowNanos() - winsAtNanos.getAsLong() < 0) {
-            return new ConsensusStatus(1, Role.CANDIDATE, 0, 1, 0, 0, false, Set.of());
+            return new ConsensusStatus(1, Role.CANDIDATE, 0, 1, 0, 0, false, Set.of(), 0);
         }
-        return new ConsensusStatus(1, leader == 1 ? Role.LEADER : Role.FOLLOWER, leader, 1, 0, 0, false, Set.of());
+        return new ConsensusStatus(1, leader == 1 ? Role.LEADER : Role.FOLLOWER, leader, 1, 0, 0, false, Set.of(), 0);
     }
 
     /** After {@link #lead}: the member is only a candidate for this time. */

@@ -2,8 +2,10 @@ package io.tenon.runtime.member.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
+import io.tenon.api.consensus.Snapshot;
 import io.tenon.runtime.member.storage.FakeEngineSession;
 import io.tenon.spi.storage.export.DatabaseForm;
 import io.tenon.spi.storage.export.ExportSource;
@@ -44,6 +46,16 @@ class OutgoingViewTest {
         @Override
         public void read(Path file, ExportedRows rows) {
             throw new AssertionError("only written here");
+        }
+
+        @Override
+        public Snapshot snapshotOf(Path file, Message message) throws IOException {
+            return message.snapshot();
+        }
+
+        @Override
+        public Snapshot snapshotOfRestore(List<ClusterMember> members) {
+            throw new UnsupportedOperationException();
         }
     }
 

@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.Snapshot;
 import io.tenon.runtime.member.snapshot.IncomingState.IncomingDatabase;
 import io.tenon.runtime.member.storage.FakeEngineSession;
 import io.tenon.runtime.member.storage.ImportBatch;
@@ -83,6 +86,16 @@ class StoreImportTest {
                 rows.row(Bucket.META, bytes("confState"), bytes("{\"voters\":[99],\"auto_leave\":false}"));
                 rows.row(Bucket.META, LogPositionRows.INDEX, index);
                 rows.row(Bucket.META, LogPositionRows.TERM, term);
+            }
+
+            @Override
+            public Snapshot snapshotOf(Path file, Message message) throws IOException {
+                return message.snapshot();
+            }
+
+            @Override
+            public Snapshot snapshotOfRestore(List<ClusterMember> members) {
+                throw new UnsupportedOperationException();
             }
         };
     }

@@ -50,6 +50,7 @@ import org.osgi.framework.BundleContext;
 public final class DeploymentService implements Deployments, BundleChoices, AutoCloseable {
     /** A property of the framework with the folder of the installation. Without it, the host of the framework chooses the bundles. */
     public static final String HOME_PROPERTY = "tenon.installation";
+    private static final DeployOutcome NO_CHANGE = new DeployOutcome.Done("no change is under way", Duration.ZERO);
 
     private final Supervisor supervisor;
     private final PlanState state;
@@ -186,7 +187,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
 
     @Override
     public DeployOutcome awaitChanges() {
-        return supervisor.run(BundleChoices.super::awaitChanges);
+        return supervisor.run(() -> NO_CHANGE);
     }
 
     @Override
@@ -264,7 +265,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
         AtomicReference<SettingsEffect> effect = new AtomicReference<>();
         DeployOutcome outcome = change("the flags", () -> {
             effect.set(changer.check(values));
-            return BundleChoices.super.awaitChanges();
+            return NO_CHANGE;
         });
         return Optional.ofNullable(effect.get()).orElseThrow(() -> BadFlagException.refused(outcome.text()));
     }
