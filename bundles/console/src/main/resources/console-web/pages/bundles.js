@@ -32,8 +32,7 @@ export default class BundlesPage extends Page {
     return api.get('bundles');
   }
 
-  /** An older version of the bundle shell tells nothing about the plan. */
-  view({bundles, files, available = [], warnings = []}) {
+  view({bundles, files, available, warnings}) {
     const all = [...bundles, ...available.map(bundle => ({...bundle, state: 'available', contracts: []}))]
       .toSorted((one, other) => one.name.localeCompare(other.name));
     const subject = all.find(bundle => bundle.bundle === this.asked?.symbolicName);

@@ -44,8 +44,6 @@ abstract class LeaseCalls implements Leases {
     private static final int MOST_LATE = 65_536;
     /** How long the call of another member waits for committed entries to be applied. */
     private static final long PEER_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** At least the number of entries that the kernel applies before it answers the first of them. */
-    private static final int MAX_RECENT_DELETIONS = 4096;
 
     final Lessor lessor;
     final LeaseSettings settings;
@@ -55,11 +53,6 @@ abstract class LeaseCalls implements Leases {
     private final ArrayDeque<LateRenewal> late = new ArrayDeque<>();
     /** Calls of other members for unknown leases, oldest first; limited by the reads that may wait. */
     private final ArrayDeque<Unknown> unknowns = new ArrayDeque<>();
-    /**
-     * The responses of the last revocations that have deleted keys, by their revisions modulo the length. The result of an entry cannot carry this fact,
-     * because a released version of this bundle may have proposed it, and expects the bare response. Owned by the apply loop.
-     */
-    private final LeaseRevokeResponse[] recentDeletions = new LeaseRevokeResponse[MAX_RECENT_DELETIONS];
     /** Removals when {@link #late} was last looked through. */
     private long removalsSeen;
     /** Calls that came before the state was in place: this version of the bundle is known to others before it is restored. */
@@ -165,22 +158,12 @@ abstract class LeaseCalls implements Leases {
 
     @Override
     public void revoke(LeaseRevokeRequest request, CallContext context, Reply<LeaseRevokeResponse> reply) {
-        services.proposals.propose(context.entry().setLeaseRevoke(request).build(), reply);
+        revokeWithEffect(request, context, reply.step(revocation -> reply.accept(revocation.response())));
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // If the next revocation deletes no key, its response is equal.
     public void revokeWithEffect(LeaseRevokeRequest request, CallContext context, Reply<Revocation> reply) {
-        revoke(request, context, reply.step(response -> reply.accept(new Revocation(response, recentDeletions[indexOf(response)] == response))));
-    }
-
-    /** The revocation with this response has deleted keys. */
-    void noteDeletion(LeaseRevokeResponse response) {
-        recentDeletions[indexOf(response)] = response;
-    }
-
-    private static int indexOf(LeaseRevokeResponse response) {
-        return Math.floorMod(response.getHeader().getRevision(), MAX_RECENT_DELETIONS);
+        services.proposals.propose(context.entry().setLeaseRevoke(request).build(), reply);
     }
 
     @Override

@@ -172,7 +172,7 @@ public final class LeaseMachine extends LeaseCalls implements StateMachine, Expi
     }
 
     /** The keys go first, in byte order and in one revision; the keyspace takes each off the lease. */
-    private LeaseRevokeResponse revoke(ApplyContext context, LeaseRevokeRequest request) {
+    private Revocation revoke(ApplyContext context, LeaseRevokeRequest request) {
         int place = lessor.table().find(request.getID());
         if (place == LeaseTable.NONE) {
             throw Refusals.LEASE_NOT_FOUND.asException();
@@ -182,11 +182,7 @@ public final class LeaseMachine extends LeaseCalls implements StateMachine, Expi
         lessor.remove(place);
         lessor.counts().revoked();
         context.delete(Bucket.LEASE, LeaseRow.key(request.getID()));
-        LeaseRevokeResponse response = LeaseRevokeResponse.newBuilder().setHeader(context.header(revision)).build();
-        if (hasKeys) {
-            noteDeletion(response);
-        }
-        return response;
+        return new Revocation(LeaseRevokeResponse.newBuilder().setHeader(context.header(revision)).build(), hasKeys);
     }
 
     private LeaseCheckpointResponse checkpoint(ApplyContext context, LeaseCheckpointRequest request) {

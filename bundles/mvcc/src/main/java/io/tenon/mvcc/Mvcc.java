@@ -6,7 +6,6 @@ import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.answer.AnswerMemory;
 import io.tenon.api.auth.Gate;
-import io.tenon.api.config.LiveFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.BundleName;
 import io.tenon.api.deploy.Replacements;
@@ -56,6 +55,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The versioned keyspace as the kernel sees it: a state machine, the port that leases delete through, and the KV service. It only
@@ -63,6 +64,8 @@ import org.osgi.service.component.annotations.ReferencePolicy;
  */
 @Component(immediate = true, service = {StateMachine.class, KeyspacePort.class, KeyValues.class, MetricSource.class, Mvcc.class})
 public final class Mvcc extends KeyValueService implements StateMachine, Expiring, KeyspacePort, MetricSource {
+    private static final Logger LOG = LoggerFactory.getLogger(Mvcc.class);
+
     private final WorkerPool workers;
     private final NodeConfig config;
     private final Replacements replacements;
@@ -82,7 +85,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
 
     /** Outside of a framework, with the real clock. */
     public Mvcc(Proposals proposals, WorkerPool workers, AnswerMemory memory, KeyValues successor, NodeControl node, NodeConfig config) {
-        this(proposals, workers, memory, successor, node, config, Optional.empty(), Optional.empty(), _ -> false, Optional.empty());
+        this(proposals, workers, memory, successor, node, config, Optional.empty(), _ -> false, Optional.empty());
     }
 
     /**
@@ -93,7 +96,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     public Mvcc(@Reference(target = Slot.TARGET) Proposals proposals, @Reference(target = Slot.TARGET) WorkerPool workers,
                 @Reference(target = Slot.TARGET) AnswerMemory memory, @Reference(target = Slot.TARGET) KeyValues successor,
                 @Reference(target = Slot.TARGET) NodeControl node, @Reference NodeConfig config, @Reference Optional<ExpiryClock> clock,
-                @Reference(target = Slot.TARGET) Optional<LiveFlags> live, @Reference(target = Slot.TARGET) Replacements replacements,
+                @Reference(target = Slot.TARGET) Replacements replacements,
                 @Reference(target = Slot.TARGET) Optional<Gate> gate) {
         super(proposals, successor, new LongRead.Tools(new Reads(workers, node::fail), memory), config);
         this.workers = workers;
@@ -101,11 +104,14 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         this.replacements = replacements;
         this.gate = gate;
         historyKeepers = new HistoryKeepers(config.dataDirectory().resolve(HistoryKeeper.FOLDER), proposals);
-        NodeConfig.Compaction retention = live.flatMap(flags -> flags.changed(RetentionFlag.NAME)).map(value -> RetentionFlag.parse(config, value))
-                .orElse(config.compaction());
         followed = config.compaction();
-        autoCompaction = new AutoCompaction(retention, proposals, clock.orElse(ExpiryClock.REAL));
+        autoCompaction = new AutoCompaction(followed, proposals, clock.orElse(ExpiryClock.REAL));
         compaction = newCompaction();
+    }
+
+    @Activate
+    void activate() {
+        StoreFlagWarnings.of(config).forEach(LOG::warn);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -304,11 +310,11 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         autoCompaction.tick(nowNanos, keyspace.revision());
     }
 
-    /** The mode may change while the text of the {@link RetentionFlag} stays the same. */
     private void followRetention() {
         NodeConfig.Compaction now = config.compaction();
         if (!now.retentionPeriod().equals(followed.retentionPeriod()) || now.retentionRevisions() != followed.retentionRevisions()) {
             autoCompaction.change(now);
+            StoreFlagWarnings.ofRetention(config).ifPresent(LOG::warn);
         }
         followed = now;
     }
@@ -389,11 +395,6 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         return Optional.of(new IndexComparison(keyspace.index().freeze(), compaction.forgotten()));
     }
 
-    /** Changes the settings of auto compaction. Called on the apply loop. */
-    void compactBy(NodeConfig.Compaction now) {
-        autoCompaction.change(now);
-    }
-
     /** What readers see, for the other services of this bundle. */
     Reads reads() {
         return reads;
@@ -460,13 +461,10 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     /**
      * The state between two versions of the bundle. Format {@value #FORMAT}: the index as nested arrays; revision, compact revision, finished
      * compact revision; the compaction hashes, three numbers each; callers that wait for a compaction: revision, answer, reply; the
-     * rows that a compaction has yet to remove; the summaries of the rows. Earlier versions lack the last two, or have one more, which
-     * is ignored.
+     * rows that a compaction has yet to remove; the summaries of the rows.
      */
     private record MvccHandover(Keyspace keyspace, List<HashKv.Hash> hashes, List<Compaction.Waiter> waiters, byte[][] forgotten) {
         static final int FORMAT = 1;
-        private static final int FORGOTTEN_AT = 4;
-        private static final int SUMMARIES_AT = 5;
 
         static MvccHandover of(Keyspace keyspace, CompactionHashes hashes, Compaction compaction) {
             return new MvccHandover(keyspace, hashes.all(), compaction.waiters(), compaction.forgotten());
@@ -489,8 +487,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
                 return Optional.empty();
             }
             long[] revisions = (long[]) content[1];
-            Keyspace keyspace = new Keyspace(KeyIndex.unpark((Object[]) content[0]),
-                    content.length > SUMMARIES_AT ? RowSummaries.unpark((Object[]) content[SUMMARIES_AT]) : RowSummaries.unknown());
+            Keyspace keyspace = new Keyspace(KeyIndex.unpark((Object[]) content[0]), RowSummaries.unpark((Object[]) content[5]));
             keyspace.advance(revisions[0]);
             keyspace.compacted(revisions[1]);
             keyspace.compactionFinished(revisions[2]);
@@ -502,7 +499,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
             for (Object[] waiter : (Object[][]) content[3]) {
                 waiters.add(waiter(waiter));
             }
-            return Optional.of(new MvccHandover(keyspace, hashes, waiters, content.length > FORGOTTEN_AT ? (byte[][]) content[FORGOTTEN_AT] : new byte[0][]));
+            return Optional.of(new MvccHandover(keyspace, hashes, waiters, (byte[][]) content[4]));
         }
 
         @SuppressWarnings("unchecked") // the format says so

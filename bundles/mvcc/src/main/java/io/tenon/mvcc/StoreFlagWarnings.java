@@ -30,13 +30,14 @@ final class StoreFlagWarnings {
             warnings.add("--max-request-bytes is read as " + config.limits().maxRequestBytes()
                     + " bytes, and larger writes are refused; write a unit, such as 10MiB");
         }
-        ofRetention(config.flags().getOrDefault(RetentionFlag.NAME, "0"), config.compaction()).ifPresent(warnings::add);
+        ofRetention(config).ifPresent(warnings::add);
         return warnings;
     }
 
-    /** @param text the value from which {@code read} was made */
-    static Optional<String> ofRetention(String text, NodeConfig.Compaction read) {
-        String reading = "--" + RetentionFlag.NAME + "=" + text + " is read as ";
+    static Optional<String> ofRetention(NodeConfig config) {
+        String text = config.flags().getOrDefault("auto-compaction-retention", "0");
+        NodeConfig.Compaction read = config.compaction();
+        String reading = "--auto-compaction-retention=" + text + " is read as ";
         boolean hasUnit = text.chars().anyMatch(Character::isLetter);
         long revisions = read.retentionRevisions();
         Duration period = read.retentionPeriod();

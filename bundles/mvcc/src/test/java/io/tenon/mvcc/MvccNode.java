@@ -57,7 +57,7 @@ final class MvccNode {
     MvccNode(MemoryTables tables, Map<String, String> flags, Optional<Gate> gate) {
         KeyValues slot = (KeyValues) Proxy.newProxyInstance(KeyValues.class.getClassLoader(), new Class<?>[] {KeyValues.class},
                 (self, method, arguments) -> method.invoke(successor.get(), arguments));
-        mvcc = new Mvcc(proposals, workers, memory, slot, FailingNodeControl.INSTANCE, Flags.parse(new HashMap<>(flags)), Optional.empty(), Optional.empty(),
+        mvcc = new Mvcc(proposals, workers, memory, slot, FailingNodeControl.INSTANCE, Flags.parse(new HashMap<>(flags)), Optional.empty(),
                 _ -> false, gate);
         past = new MvccHistory(mvcc);
         state = StateNode.prepare(tables, mvcc);

@@ -334,7 +334,6 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
         }
         List<List<byte[]>> given = new ArrayList<>();
         tree.root().children().forEach(space -> addRows(space, given));
-        // Older versions read only the first two.
         return Optional.of(new Handover(id(), HANDOVER_FORMAT, List.of(tree.index(), given, watcherHub.history().oldest(), watcherHub.history().all())));
     }
 
@@ -358,9 +357,7 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
         rows.loaded();
         tree.index((Long) content.get(0));
         watcherHub.beginAnew();
-        if (content.size() > 2 && content.get(3) instanceof List<?> known) {
-            watcherHub.history().takeOver((Long) content.get(2), known.stream().map(V2Event.class::cast).toList());
-        }
+        watcherHub.history().takeOver((Long) content.get(2), ((List<?>) content.get(3)).stream().map(V2Event.class::cast).toList());
         return true;
     }
 }

@@ -2,7 +2,6 @@ package io.tenon.grpc.call;
 
 import io.grpc.Attributes;
 import io.netty.channel.Channel;
-import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
@@ -37,13 +36,9 @@ public record CallOrigin(Protocol protocol, String certificate, Optional<String>
                 : new CallOrigin(Protocol.GRPC, certificate, Optional.empty(), SOCKET_FILE_CONNECTIONS.incrementAndGet(), OptionalLong.empty());
     }
 
-    /** The connection as its port has described it. The ports of 0.1.0 describe none, and the certificate is then unknown. */
+    /** The connection as its port has described it. */
     public static CallOrigin of(Channel channel) {
-        Attribute<CallOrigin> described = channel.attr(CHANNEL_KEY);
-        if (described.get() == null) {
-            described.setIfAbsent(of(channel.remoteAddress(), ""));
-        }
-        return described.get();
+        return channel.attr(CHANNEL_KEY).get();
     }
 
     /** The same connection, for a call in this protocol and with this deadline. */

@@ -31,13 +31,6 @@ public final class RowSummaries {
     /** False once a row could not be added. There are no summaries then, and readers read the rows. */
     private boolean complete = true;
 
-    /** For a keyspace whose rows are unknown, because a version of this bundle without summaries has handed it over. */
-    public static RowSummaries unknown() {
-        RowSummaries summaries = new RowSummaries();
-        summaries.complete = false;
-        return summaries;
-    }
-
     /** The value's length and the CRC-32C of key and value, as one number. Thread-safe. */
     public static long summarize(byte[] rowKey, byte[] value) {
         CRC32C crc = new CRC32C();

@@ -29,7 +29,7 @@ public interface Leases {
 
     void revoke(LeaseRevokeRequest request, CallContext context, Reply<LeaseRevokeResponse> reply);
 
-    /** As {@link #revoke}, and tells whether keys were deleted. A lease bundle that is updated during the call does not know that. */
+    /** As {@link #revoke}, and tells whether keys were deleted. */
     default void revokeWithEffect(LeaseRevokeRequest request, CallContext context, Reply<Revocation> reply) {
         revoke(request, context, reply.step(response -> reply.accept(new Revocation(response, false))));
     }

@@ -276,7 +276,7 @@ class FlagChangerTest extends BundleUpdaterFixture {
             }
         }, null);
         done(choices.set(Map.of("mail-server", "b"), UNTIL_RESTART));
-        // As the shell of a release does.
+        // As the shell does for a flag that its bundle has not declared.
         choices.liveFlags().set("mail-server", "c");
         done(choices.keepSetting("mail-server", "c"));
         assertEquals("c", config.text("mail-server"));
