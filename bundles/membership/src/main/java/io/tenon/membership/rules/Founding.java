@@ -52,16 +52,9 @@ final class Founding {
             return Optional.of(Notice.waiting(address + " is a member of a cluster"));
         }
         PeerState.Peer peer = waiting.peer();
-        long formerClusterId = waiting.formerClusterId();
-        if (!waiting.mayFound() && !waiting.whyNotFound().isEmpty()) {
+        if (!waiting.mayFound()) {
             // That process asks for an operator if it needs one.
             return Optional.of(Notice.waiting("no member answers, and no new cluster is founded, because " + peer.name() + " " + waiting.whyNotFound()));
-        }
-        if (!waiting.mayFound()) {
-            return Optional.of(Notice.forOperator("no member answers, and no new cluster is founded, because " + address + (formerClusterId == 0
-                    ? " has --initial-cluster-state existing" : " keeps data of cluster " + MemberIds.hex(formerClusterId) + " in its folder member.removed-"
-                    + MemberIds.hex(formerClusterId))
-                    + ". Start a member of the existing cluster, restore a backup (docs/recovery.md), or remove that obstacle"));
         }
         if (!peer.isAt(address)) {
             return Optional.of(Notice.forOperator("the peer at " + address + " advertises " + peer.urls() + "; the list must have the advertised URLs"));

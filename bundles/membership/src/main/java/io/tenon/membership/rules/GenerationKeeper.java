@@ -45,7 +45,7 @@ final class GenerationKeeper {
         return !unknown && peer.generation().ofAsker() > written.own();
     }
 
-    /** True if the peer's disk is older than it has been. A peer of an older version tells no generation. */
+    /** True if the peer's disk is older than it has been. The generation 0 stands for none. */
     boolean isRolledBack(PeerState.Running peer) {
         return peer.generation().own() != 0 && peer.generation().own() < told.of(peer.peer().id());
     }

@@ -171,8 +171,7 @@ public final class MemberRounds {
 
     private PeerState.Running state(Progress now, List<ClusterMember> members, long asker) {
         ConsensusStatus status = now.consensus();
-        Optional<PeerState.LogEnd> logEnd = Optional.of(new PeerState.LogEnd(status.lastTerm(), status.lastIndex()))
-                .filter(end -> end.term() != 0 || end.index() == 0);
+        PeerState.LogEnd logEnd = new PeerState.LogEnd(status.lastTerm(), status.lastIndex());
         return new PeerState.Running(process.peer(status.id()), now.clusterId(), status.leader(), now.applied(), members, member.isRemoved(asker), logEnd,
                 stop, excluded, copies.generationFor(asker));
     }

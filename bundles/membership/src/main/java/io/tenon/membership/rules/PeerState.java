@@ -22,14 +22,9 @@ sealed interface PeerState {
      *
      * @param id          of its disk
      * @param urls        that it advertises
-     * @param incarnation as in {@link Surroundings}; 0 from an older version
+     * @param incarnation as in {@link Surroundings}
      */
     record Peer(long id, String name, List<String> urls, String token, PeerList list, long incarnation) {
-
-        /** A process of an older version. */
-        Peer(long id, String name, List<String> urls, String token, PeerList list) {
-            this(id, name, urls, token, list, 0);
-        }
 
         /** True if the process claims the address at which it was asked. */
         boolean isAt(String address) {
@@ -55,7 +50,7 @@ sealed interface PeerState {
         }
     }
 
-    /** Whether an applicant has a {@link ClusterEvidence.Sighting}. {@code UNKNOWN} before it has read its disk, and from an older version. */
+    /** Whether an applicant has a {@link ClusterEvidence.Sighting}. {@code UNKNOWN} before it has read its disk. */
     enum Witness { UNKNOWN, NONE, HEARD, SEEN }
 
     /**
@@ -63,7 +58,7 @@ sealed interface PeerState {
      *
      * @param formerClusterId the only cluster that it may join; 0 for any
      * @param mayFound        false if it must not be a founder
-     * @param whyNotFound     the reason for that; empty if it may found, and from an older version
+     * @param whyNotFound     the reason for that; empty if it may found
      * @param restores        it has {@code --tenon-found-from}, and so must not be a founder of an empty cluster
      */
     record Waiting(Peer peer, long formerClusterId, boolean mayFound, String whyNotFound, Witness witness, boolean restores) implements Managed {
@@ -71,11 +66,6 @@ sealed interface PeerState {
         /** An applicant without saved data. */
         Waiting(Peer peer, long formerClusterId, boolean mayFound, String whyNotFound, Witness witness) {
             this(peer, formerClusterId, mayFound, whyNotFound, witness, false);
-        }
-
-        /** An applicant that gives no reason. */
-        Waiting(Peer peer, long formerClusterId, boolean mayFound) {
-            this(peer, formerClusterId, mayFound, "", Witness.UNKNOWN);
         }
 
         Waiting restoring() {
@@ -93,16 +83,15 @@ sealed interface PeerState {
     }
 
     /**
-     * The {@link Generations} in an answer; 0 from an older version.
+     * The {@link Generations} in an answer.
      *
      * @param own     of the disk of the member that answers
      * @param ofAsker the highest that it has heard of the id in the question
      */
     record Generation(long own, long ofAsker) {
-        static final Generation NONE = new Generation(0, 0);
     }
 
-    /** How far a member is with a stop that it was asked for. A member of an older version is always {@code STAYING}. */
+    /** How far a member is with a stop that it was asked for. */
     enum StopPhase { STAYING, WAITING, CLAIMING, LEAVING }
 
     /**
@@ -110,22 +99,10 @@ sealed interface PeerState {
      *
      * @param leader       0 if it knows none
      * @param askerRemoved the id in the question was removed from its cluster
-     * @param logEnd       empty from an older version
      * @param excluded     the names and URLs of the peers whose data the operator has given up, from this member's data directory
      */
-    record Running(Peer peer, long clusterId, long leader, long applied, List<ClusterMember> members, boolean askerRemoved, Optional<LogEnd> logEnd,
+    record Running(Peer peer, long clusterId, long leader, long applied, List<ClusterMember> members, boolean askerRemoved, LogEnd logEnd,
                    StopPhase stop, List<String> excluded, Generation generation) implements Managed, InCluster {
-
-        /** A member that tells no generation. */
-        Running(Peer peer, long clusterId, long leader, long applied, List<ClusterMember> members, boolean askerRemoved, Optional<LogEnd> logEnd,
-                StopPhase stop, List<String> excluded) {
-            this(peer, clusterId, leader, applied, members, askerRemoved, logEnd, stop, excluded, Generation.NONE);
-        }
-
-        /** A member of an older version. */
-        Running(Peer peer, long clusterId, long leader, long applied, List<ClusterMember> members, boolean askerRemoved) {
-            this(peer, clusterId, leader, applied, members, askerRemoved, Optional.empty(), StopPhase.STAYING, List.of());
-        }
     }
 
     /** A member of etcd, or of Tenon without this bundle. */
@@ -146,7 +123,7 @@ sealed interface PeerState {
             case Running running -> json.append(",\"state\":\"member\",\"cluster\":").append(Long.toUnsignedString(running.clusterId()))
                     .append(",\"leader\":").append(Long.toUnsignedString(running.leader())).append(",\"applied\":").append(running.applied())
                     .append(",\"askerRemoved\":").append(running.askerRemoved())
-                    .append(running.logEnd().map(end -> ",\"lastTerm\":" + end.term() + ",\"lastIndex\":" + end.index()).orElse(""))
+                    .append(",\"lastTerm\":").append(running.logEnd().term()).append(",\"lastIndex\":").append(running.logEnd().index())
                     .append(",\"stop\":").append(text(running.stop().name().toLowerCase(Locale.ROOT)))
                     .append(",\"excluded\":").append(texts(running.excluded()))
                     .append(",\"generation\":").append(running.generation().own()).append(",\"askerGeneration\":").append(running.generation().ofAsker())
@@ -179,8 +156,12 @@ sealed interface PeerState {
                 members(JsonFields.parse("{\"members\":" + answer.body().toStringUtf8() + "}")));
     }
 
-    private static Optional<LogEnd> logEnd(JsonFields fields) {
-        return fields.has("lastTerm") ? Optional.of(new LogEnd(fields.unsigned("lastTerm"), fields.unsigned("lastIndex"))) : Optional.empty();
+    /** A missing end must not pass for that of an empty log, or another member would be named as the one with the latest writes. */
+    private static LogEnd logEnd(JsonFields fields) {
+        if (!fields.has("lastTerm")) {
+            throw new IllegalArgumentException("no end of the log");
+        }
+        return new LogEnd(fields.unsigned("lastTerm"), fields.unsigned("lastIndex"));
     }
 
     private static Witness witness(String text) {
@@ -189,8 +170,7 @@ sealed interface PeerState {
 
     /** No member may count on a peer whose phase only a later version knows. */
     private static StopPhase stopPhase(String text) {
-        return text.isEmpty() ? StopPhase.STAYING
-                : Stream.of(StopPhase.values()).filter(phase -> phase.name().equalsIgnoreCase(text)).findFirst().orElse(StopPhase.LEAVING);
+        return Stream.of(StopPhase.values()).filter(phase -> phase.name().equalsIgnoreCase(text)).findFirst().orElse(StopPhase.LEAVING);
     }
 
     private static List<ClusterMember> members(JsonFields fields) {

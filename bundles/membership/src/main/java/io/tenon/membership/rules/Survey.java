@@ -44,7 +44,6 @@ record Survey(SortedMap<String, PeerState> answers, SortedMap<String, String> fa
      * @param address the normalized one at which it can be asked in return; empty if it tells none
      */
     record Question(long id, Role role, Optional<String> address) {
-        /** An older version reads no query with a third part, but skips a header. */
         private static final String ADDRESS_HEADER = "X-Tenon-Peer-URL";
         private static final Pattern QUERY = Pattern.compile("id=([0-9a-f]{1,16})&role=(member|applicant|founder)");
 

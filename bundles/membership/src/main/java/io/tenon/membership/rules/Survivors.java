@@ -21,8 +21,7 @@ final class Survivors {
     static final String UNRESOLVED = "unresolved";
     private static final String RECOVER = "run 'tenon util recover' with all disks and backups (docs/recovery.md)";
     /** Every process that has the same answers chooses the same member. The applied index is no part of the order, because it changes during a restart. */
-    private static final Comparator<PeerState.Running> BEST_FIRST = Comparator
-            .comparing((PeerState.Running state) -> state.logEnd().orElse(new PeerState.LogEnd(0, 0))).reversed()
+    private static final Comparator<PeerState.Running> BEST_FIRST = Comparator.comparing(PeerState.Running::logEnd).reversed()
             .thenComparing(state -> state.peer().name()).thenComparing(state -> state.peer().id(), Long::compareUnsigned);
 
     private final ClusterView view;
@@ -118,8 +117,7 @@ final class Survivors {
     Notice askForSilent(String reason) {
         List<String> silent = silent();
         String unresolved = silent.contains(UNRESOLVED) ? "; '" + UNRESOLVED + "' stands for the peers that the list lacks: " + view.list().problem() : "";
-        // An older version, which tells no end of its log, does not read the file of excluded peers.
-        return Notice.forOperator(reason + unresolved, running.stream().filter(state -> state.logEnd().isPresent()).findFirst()
+        return Notice.forOperator(reason + unresolved, running.stream().findFirst()
                 .<Notice.Advice>map(state -> new Notice.Advice.StartOrExclude(silent, state.peer().name())).orElse(new Notice.Advice.Start(silent)));
     }
 
@@ -148,8 +146,7 @@ final class Survivors {
     }
 
     private boolean hasGreaterLog(ClusterMember voter, PeerState.Running candidate) {
-        return view.answerOf(voter).orElse(null) instanceof PeerState.Running state
-                && state.logEnd().flatMap(end -> candidate.logEnd().map(end::compareTo)).orElse(0) > 0;
+        return view.answerOf(voter).orElse(null) instanceof PeerState.Running state && state.logEnd().compareTo(candidate.logEnd()) > 0;
     }
 
     private String reason(List<ClusterMember> voters) {
@@ -169,12 +166,12 @@ final class Survivors {
             return askForSilent(reason + ". A member to go on with is named when all peers have answered, because a silent one may have later writes");
         }
         Set<String> unknown = view.survey().all(PeerState.InCluster.class).entrySet().stream().filter(answer -> answers.contains(answer.getValue()))
-                .filter(answer -> !(answer.getValue() instanceof PeerState.Running state && state.logEnd().isPresent())).map(Map.Entry::getKey)
+                .filter(answer -> !(answer.getValue() instanceof PeerState.Running)).map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(TreeSet::new));
         // An applied index proves nothing: acknowledged writes may follow it in the log.
         if (!unknown.isEmpty() && answers.stream().anyMatch(state -> !(state instanceof PeerState.Running other && other.peer().id() == best.peer().id()))) {
-            return Notice.forOperator(reason + ". The logs cannot be compared, because etcd or an older Tenon runs at " + String.join(", ", unknown)
-                    + ". Attach the missing volumes again, start this version of Tenon there, or " + RECOVER);
+            return Notice.forOperator(reason + ". The logs cannot be compared, because etcd or Tenon without --tenon-peers runs at " + String.join(", ", unknown)
+                    + ". Attach the missing volumes again, start Tenon with that flag there, or " + RECOVER);
         }
         return Notice.forOperator(reason, new Notice.Advice.Force(best.peer().name()));
     }

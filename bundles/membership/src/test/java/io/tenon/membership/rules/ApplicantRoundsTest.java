@@ -12,6 +12,9 @@ import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.membership.rules.ClusterEvidence.Finding;
 import io.tenon.membership.rules.ClusterEvidence.Sighting;
 import io.tenon.membership.rules.Notice.Advice;
+import io.tenon.membership.rules.PeerState.Generation;
+import io.tenon.membership.rules.PeerState.LogEnd;
+import io.tenon.membership.rules.PeerState.StopPhase;
 import io.tenon.spi.discovery.Applicant;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerRequest;
@@ -74,8 +77,9 @@ class ApplicantRoundsTest {
     }
 
     private void runMember(int number, long clusterId, List<ClusterMember> members) {
-        PeerState.Peer peer = new PeerState.Peer(100 + number, "m" + number, List.of(url(number)), "token", list);
-        ports.put(url(number), (_, reply) -> reply.accept(PeerState.write(new PeerState.Running(peer, clusterId, peer.id(), 1, members, false))));
+        PeerState.Peer peer = new PeerState.Peer(100 + number, "m" + number, List.of(url(number)), "token", list, 0);
+        ports.put(url(number), (_, reply) -> reply.accept(PeerState.write(new PeerState.Running(peer, clusterId, peer.id(), 1, members, false,
+                new LogEnd(0, 0), StopPhase.STAYING, List.of(), new Generation(0, 0)))));
     }
 
     /** An applicant that has seen the member m3, which is then gone. */

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.membership.rules.PeerState.Generation;
+import io.tenon.membership.rules.PeerState.LogEnd;
+import io.tenon.membership.rules.PeerState.StopPhase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,16 +45,18 @@ class CoordinatorTest {
 
     private void runs(long applied, long... ids) {
         LongStream.of(ids).forEach(id -> survey.answers().put(url(id),
-                new PeerState.Running(new PeerState.Peer(id, "m" + id, List.of(url(id)), TOKEN, list), CLUSTER, 1, applied, members, false)));
+                new PeerState.Running(new PeerState.Peer(id, "m" + id, List.of(url(id)), TOKEN, list, 0), CLUSTER, 1, applied, members, false,
+                new LogEnd(0, 0), StopPhase.STAYING, List.of(), new Generation(0, 0))));
     }
 
     private void stops(long id, PeerState.StopPhase phase) {
-        survey.answers().put(url(id), new PeerState.Running(new PeerState.Peer(id, "m" + id, List.of(url(id)), TOKEN, list), CLUSTER, 1, COMMIT, members,
+        survey.answers().put(url(id), new PeerState.Running(new PeerState.Peer(id, "m" + id, List.of(url(id)), TOKEN, list, 0), CLUSTER, 1, COMMIT, members,
                 false, Optional.empty(), phase, List.of()));
     }
 
     private void applies(long at, String name, String token, long formerCluster) {
-        survey.answers().put(url(at), new PeerState.Waiting(new PeerState.Peer(100 + at, name, List.of(url(at)), token, list), formerCluster, true));
+        survey.answers().put(url(at), new PeerState.Waiting(new PeerState.Peer(100 + at, name, List.of(url(at)), token, list, 0), formerCluster, true,
+                "", PeerState.Witness.UNKNOWN));
     }
 
     private String decisionAt(Duration time) {
@@ -99,12 +104,15 @@ class CoordinatorTest {
         list = listOf(1, 2, 3, 4, 5);
         runs(COMMIT, 1, 2, 3);
         applies(5, "m5", TOKEN, 0);
-        PeerState.Peer other = new PeerState.Peer(4, "m4", List.of(url(4)), TOKEN, list);
-        survey.answers().put(url(4), new PeerState.Running(other, CLUSTER, 0, COMMIT, List.of(voter(4)), false));
+        PeerState.Peer other = new PeerState.Peer(4, "m4", List.of(url(4)), TOKEN, list, 0);
+        survey.answers().put(url(4), new PeerState.Running(other, CLUSTER, 0, COMMIT, List.of(voter(4)), false,
+                new LogEnd(0, 0), StopPhase.STAYING, List.of(), new Generation(0, 0)));
         assertEquals("nothing", decisionAfterAnHour());
-        survey.answers().put(url(4), new PeerState.Running(other, CLUSTER, 6, COMMIT, List.of(voter(4), voter(6)), false));
+        survey.answers().put(url(4), new PeerState.Running(other, CLUSTER, 6, COMMIT, List.of(voter(4), voter(6)), false,
+                new LogEnd(0, 0), StopPhase.STAYING, List.of(), new Generation(0, 0)));
         assertEquals("nothing", decisionAfterAnHour());
-        survey.answers().put(url(4), new PeerState.Running(other, CLUSTER, 0, COMMIT, List.of(voter(4), voter(6)), false));
+        survey.answers().put(url(4), new PeerState.Running(other, CLUSTER, 0, COMMIT, List.of(voter(4), voter(6)), false,
+                new LogEnd(0, 0), StopPhase.STAYING, List.of(), new Generation(0, 0)));
         assertEquals("ADD 105", decisionAfterAnHour());
     }
 

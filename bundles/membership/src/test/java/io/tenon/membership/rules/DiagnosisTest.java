@@ -65,11 +65,12 @@ class DiagnosisTest {
     }
 
     private PeerState.Peer peer(long id, long number) {
-        return new PeerState.Peer(id, "m" + number, List.of(url(number)), "token", list);
+        return new PeerState.Peer(id, "m" + number, List.of(url(number)), "token", list, 0);
     }
 
     private void haveEmptyDisks(long... numbers) {
-        LongStream.of(numbers).forEach(number -> answers(number, new PeerState.Waiting(peer(100 + number, number), 0, true)));
+        LongStream.of(numbers).forEach(number -> answers(number, new PeerState.Waiting(peer(100 + number, number), 0, true,
+                "", PeerState.Witness.UNKNOWN)));
     }
 
     private void pass(Duration time) {
@@ -251,11 +252,11 @@ class DiagnosisTest {
     }
 
     @Test
-    void olderVersionPreventsTheChoice() {
+    void memberThatTellsNoLogPreventsTheChoice() {
         list = listOf(1, 2, 3, 4);
         haveEmptyDisks(2, 3);
-        answers(4, new PeerState.Running(peer(4, 4), CLUSTER, 0, 5, voters(1, 2, 3, 4), false));
-        assertManual("an older Tenon runs at " + url(4), new Node(1, voters(1, 2, 3, 4), 2, 10));
+        UNMANAGED
+        assertManual("etcd or Tenon without --tenon-peers runs at " + url(4), new Node(1, voters(1, 2, 3, 4), 2, 10));
     }
 
     @Test
