@@ -10,7 +10,6 @@ import io.tenon.membership.rules.PeerState.StopPhase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -51,7 +50,7 @@ class CoordinatorTest {
 
     private void stops(long id, PeerState.StopPhase phase) {
         survey.answers().put(url(id), new PeerState.Running(new PeerState.Peer(id, "m" + id, List.of(url(id)), TOKEN, list, 0), CLUSTER, 1, COMMIT, members,
-                false, Optional.empty(), phase, List.of()));
+                false, new LogEnd(0, 0), phase, List.of(), new Generation(0, 0)));
     }
 
     private void applies(long at, String name, String token, long formerCluster) {

@@ -153,10 +153,11 @@ public final class RowSummaries {
 
     /** The reverse of {@link #park}. */
     public static RowSummaries unpark(Object[] parked) {
-        if (parked.length == 0) {
-            return unknown();
-        }
         RowSummaries summaries = new RowSummaries();
+        if (parked.length == 0) {
+            summaries.complete = false;
+            return summaries;
+        }
         summaries.chunks = (long[][]) parked[0];
         summaries.chunkCount = summaries.chunks.length;
         summaries.lastChunkRows = (Integer) parked[1];

@@ -54,11 +54,11 @@ final class MvStoreFolder implements AutoCloseable {
     }
 
     /** Gives an empty folder an empty store. */
-    void createIfEmpty(FileFormat format) throws IOException {
+    void createIfEmpty() throws IOException {
         Files.deleteIfExists(made);
         if (!Files.exists(data)) {
             folder.requireEmpty(data);
-            BucketStore empty = makeStore(format);
+            BucketStore empty = makeStore(FileFormat.V2);
             empty.commit();
             empty.close();
             replaceStore();

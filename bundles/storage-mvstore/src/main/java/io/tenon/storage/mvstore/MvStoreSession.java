@@ -12,7 +12,6 @@ import io.tenon.spi.storage.session.DiskSpace;
 import io.tenon.spi.storage.session.HeldSnapshots;
 import io.tenon.spi.storage.session.SessionGuard;
 import io.tenon.storage.mvstore.file.BlockFileStore.Effort;
-import io.tenon.storage.mvstore.file.FileFormat;
 import java.io.IOException;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStoreException;
@@ -66,9 +65,9 @@ final class MvStoreSession implements EngineSession {
         movableBytes = store.file().storedBytes();
     }
 
-    static MvStoreSession open(MvStoreFolder folder, FileFormat formatOfNewStore) throws IOException {
+    static MvStoreSession open(MvStoreFolder folder) throws IOException {
         try {
-            folder.createIfEmpty(formatOfNewStore);
+            folder.createIfEmpty();
             BucketStore store = folder.openStore();
             store.sync();
             return new MvStoreSession(folder, store);

@@ -10,6 +10,9 @@ import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.session.StoreDisk;
 import io.tenon.testkit.storage.CommitScript;
 import io.tenon.testkit.storage.PowerFailureContract;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
@@ -17,15 +20,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store keeps its format, so that the release that wrote it can still open it. */
+/** No new store has format 1, but an existing one is served in that format. */
 @Tag("full")
 class FormatsTest {
     private static final EngineOptions OPTIONS = new EngineOptions(1 << 20, false);
 
+    /** Opens a copy of the golden file, which is an empty store. */
+    static EngineSession openInFormat1(Path store, EngineOptions options) throws EngineException {
+        try {
+            Files.copy(Path.of("src/test/resources/format-1/data.mv"), Files.createDirectories(store).resolve("data.mv"));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        return new MvStoreEngine().open(store, options);
+    }
+
     @Test
     void storeOfFormat1IsNotCompressedByLaterWrites(@TempDir Path folder) throws Exception {
         CommitScript script = new CommitScript(1, 80);
-        try (EngineSession session = new MvStoreEngine().create(folder.resolve("1"), OPTIONS, 1)) {
+        try (EngineSession session = openInFormat1(folder.resolve("1"), OPTIONS)) {
             script.commit(session, 1, 10);
         }
         try (EngineSession old = new MvStoreEngine().open(folder.resolve("1"), OPTIONS);
@@ -52,7 +65,7 @@ class FormatsTest {
 
         @Override
         protected EngineSession create(Path store) throws EngineException {
-            return new MvStoreEngine().create(store, OPTIONS, 1);
+            return openInFormat1(store, OPTIONS);
         }
     }
 }

@@ -102,7 +102,7 @@ class SpaceTest extends StorageSpaceContract {
     @CsvSource({"200000, 1", "1000000, 1", "1100000, 1", "1100000, 3"})
     void deadCopiesOfAnEarlierSessionAreReclaimed(int valueBytes, int rowsPerCommit) throws Exception {
         long valuesBytes;
-        try (EngineSession session = engine().create(folder, OPTIONS, 1)) {
+        try (EngineSession session = FormatsTest.openInFormat1(folder, OPTIONS)) {
             valuesBytes = append(session, new LargeValues(valueBytes, rowsPerCommit, 100));
         }
         assertTrue(fileBytes() > valuesBytes * 5 / 4, "the file has too little waste for this test: " + fileBytes());

@@ -106,7 +106,6 @@ class ReleasedDirectoriesIT {
         }
     }
 
-    /** The way back from format 2 is a swap to an engine whose format the earlier release has, too. */
     @Test
     void mvstoreKeepsFormat1UntilASwapMigratesIt() throws Exception {
         Path data = unpack("cc6c32ad", "mvstore");

@@ -6,14 +6,13 @@ import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
-import io.tenon.spi.storage.OlderFormatWriter;
 import io.tenon.spi.storage.SealedBatch;
 import io.tenon.spi.storage.StorageEngine;
 import java.nio.file.Path;
 import java.util.Set;
 
 /** A real engine whose sessions call an interceptor, which may fail or change a commit. */
-record InterceptedEngine(StorageEngine engine, Interceptor interceptor) implements StorageEngine, OlderFormatWriter {
+record InterceptedEngine(StorageEngine engine, Interceptor interceptor) implements StorageEngine {
     private static final Set<String> WRITES = Set.of("commit", "flush", "inUse");
 
     /** Runs around the calls of a session; methods are given by name. */
@@ -74,16 +73,6 @@ record InterceptedEngine(StorageEngine engine, Interceptor interceptor) implemen
     @Override
     public EngineSession openInUse(Path folder, Path etcdDatabase, EngineOptions options) throws EngineException {
         return intercepted(engine.openInUse(folder, etcdDatabase, options));
-    }
-
-    @Override
-    public boolean writesFormat(int formatVersion) {
-        return engine instanceof OlderFormatWriter writer && writer.writesFormat(formatVersion);
-    }
-
-    @Override
-    public EngineSession create(Path folder, EngineOptions options, int formatVersion) throws EngineException {
-        return engine instanceof OlderFormatWriter writer ? intercepted(writer.create(folder, options, formatVersion)) : open(folder, options);
     }
 
     private EngineSession intercepted(EngineSession session) {

@@ -16,7 +16,6 @@ import io.tenon.cluster.EtcdDatabase;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.servers.FileTree;
 import io.tenon.spi.state.StateMachine;
-import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.transport.OutgoingSnapshot;
 import io.tenon.storage.memory.MemoryEngine;
@@ -95,23 +94,22 @@ class SnapshotTransferTest {
         assertEquals(List.of(), behind.receivedDatabases());
     }
 
-    /** A rolling upgrade must not take the way back from a member that happens to fall behind. */
     @Test
-    void snapshotKeepsTheFormatOfTheStore() throws Exception {
+    void snapshotGivesAnOldStoreTheNewestFormat() throws Exception {
         Path engines = Files.createDirectories(folder.resolve("c/member/tenon"));
         start(new MvStoreEngine());
         cluster.member("c").stop();
         cluster.kill("c");
         FileTree.remove(engines.resolve("1-mvstore"));
-        new MvStoreEngine().create(Files.createDirectory(engines.resolve("1-mvstore")), new EngineOptions(0, true), 1).close();
+        Files.copy(Path.of("../../../bundles/storage-mvstore/src/test/resources/format-1/data.mv"),
+                Files.createDirectory(engines.resolve("1-mvstore")).resolve("data.mv"));
         new Manifest("mvstore", 1, 1).write(engines);
         cluster.start("c", folder.resolve("c"));
         cluster.fallBehind("c");
         cluster.heal("c");
         cluster.converge();
-        assertEquals(Optional.of(new Manifest("mvstore", 1, 2)), Manifest.read(engines));
-        assertEquals(0, savedBytesAfterLargePut(cluster.member("c")));
-        assertTrue(savedBytesAfterLargePut(cluster.member("a")) > 0);
+        assertEquals(Optional.of(new Manifest("mvstore", 2, 2)), Manifest.read(engines));
+        assertTrue(savedBytesAfterLargePut(cluster.member("c")) > 0);
     }
 
     private long savedBytesAfterLargePut(InProcessMember member) {

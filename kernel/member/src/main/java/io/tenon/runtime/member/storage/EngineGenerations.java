@@ -11,7 +11,6 @@ import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
-import io.tenon.spi.storage.OlderFormatWriter;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.storage.WholeStoreFlusher;
 import java.io.IOException;
@@ -222,35 +221,23 @@ public final class EngineGenerations {
         return engine.orElseThrow(() -> new EngineException("the storage engine's bundle is away"));
     }
 
-    /** Makes the folder of a new generation for the current engine, and opens an empty store in it, in the current format if the engine can. */
+    /** Makes the folder of a new generation for the current engine, and opens an empty store in it. */
     public Opened begin() throws IOException {
-        StorageEngine with = present();
-        return begin(with, directory.manifest().map(current -> formatAfter(current, with)).orElse(with.formatVersion()));
+        return begin(present());
     }
 
-    /** The format of a generation that a snapshot fills. */
-    private static int formatAfter(Manifest current, StorageEngine engine) {
-        return engine instanceof OlderFormatWriter writer && writer.writesFormat(current.formatVersion()) ? current.formatVersion() : engine.formatVersion();
-    }
-
-    /** As {@link #begin()}, for any engine and in its newest format. */
-    public Opened begin(StorageEngine with) throws IOException {
-        return begin(with, with.formatVersion());
-    }
-
-    private synchronized Opened begin(StorageEngine with, int formatVersion) throws IOException {
+    /** As {@link #begin()}, for any engine. */
+    public synchronized Opened begin(StorageEngine with) throws IOException {
         long newest = Math.max(swapGeneration, directory.manifest().map(Manifest::generation).orElse(0L));
         for (Path folder : directory.folders()) {
             newest = Math.max(newest, parse(folder).map(Manifest::generation).orElse(0L));
         }
-        Manifest next = new Manifest(with.id(), formatVersion, newest + 1);
+        Manifest next = new Manifest(with.id(), with.formatVersion(), newest + 1);
         swapGeneration = engine.orElse(with) == with ? swapGeneration : next.generation();
         directory.create(directory.folder(next));
         boolean open = false;
         try {
-            Path folder = directory.folder(next);
-            Opened opened = new Opened(next, with instanceof OlderFormatWriter writer ? writer.create(folder, options, formatVersion)
-                    : with.open(folder, options), with);
+            Opened opened = new Opened(next, with.open(directory.folder(next), options), with);
             open = true;
             return opened;
         } finally {
@@ -306,7 +293,7 @@ public final class EngineGenerations {
         for (Manifest candidate : newer) {
             Optional<EngineSession> session = tryOpen(candidate);
             if (session.isPresent() && session.get().applied().equals(mark)) {
-                return Optional.of(new Opened(withFormat(candidate, current), session.get(), present()));
+                return Optional.of(new Opened(withFormat(candidate), session.get(), present()));
             }
             if (session.isPresent()) {
                 session.get().close();
@@ -340,8 +327,8 @@ public final class EngineGenerations {
      * The format is not in the folder's name; the version of the bundle that finishes an installation is the one that received the snapshot,
      * or a newer one.
      */
-    private Manifest withFormat(Manifest named, Manifest current) throws EngineException {
-        return new Manifest(named.engine(), formatAfter(current, present()), named.generation());
+    private Manifest withFormat(Manifest named) throws EngineException {
+        return new Manifest(named.engine(), present().formatVersion(), named.generation());
     }
 
     /** A folder that was being filled during a crash may be in any state. */
