@@ -64,8 +64,7 @@ public final class LeasesCommand extends Command {
     private Report one(long id, long limit) throws InterruptedException {
         LeaseTimeToLiveResponse lease = ask(id).await();
         if (lease.getTTL() < 0) {
-            // Not NOT_FOUND: the released API of the console answers an unknown lease with status 503.
-            throw Refusal.of(StatusCode.UNAVAILABLE, "there is no lease " + Long.toHexString(id)).asException();
+            throw Refusal.of(StatusCode.NOT_FOUND, "there is no lease " + Long.toHexString(id)).asException();
         }
         Report report = new Report().fact("lease", Cell.lease(id)).fact("ttl", "ttlSeconds", Cell.seconds(lease.getGrantedTTL()))
                 .fact("remaining", "remainingSeconds", Cell.seconds(lease.getTTL()));

@@ -143,7 +143,7 @@ class AccessIT {
     }
 
     private static void assertRefusalsKeepStatusAndText(Client owner) throws IOException {
-        for (String[] refusal : new String[][] {{"GET /api/lease?id=5", "503", "there is no lease 5"}, {"GET /api/lease?id=x", "400", "hexadecimal"},
+        for (String[] refusal : new String[][] {{"GET /api/lease?id=5", "404", "there is no lease 5"}, {"GET /api/lease?id=x", "400", "hexadecimal"},
                 {"POST /api/bundles/stop?bundle=io.tenon.shell", "400", "the console needs this bundle"},
                 {"POST /api/bundles/stop?bundle=io.tenon.top&keep=yes", "400", "keep is true or false"},
                 {"POST /api/bundles/stop?id=9999&keep=true", "400", "keep needs the parameter bundle"},
