@@ -1,10 +1,10 @@
 package io.tenon.backup.s3;
 
+import io.tenon.tls.Tls;
 import io.tenon.tls.UrlConnections;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -18,7 +18,7 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.utils.AttributeMap;
 
 /**
- * Makes the HTTP clients of the SDK. They trust the authorities of a file, or else those of {@link DefaultTrust}.
+ * Makes the HTTP clients of the SDK. They trust the authorities of a file, or else those of the system.
  * The SDK finds this class as a service when it makes a client of STS for a role.
  */
 public final class HttpClients implements SdkHttpService {
@@ -37,25 +37,15 @@ public final class HttpClients implements SdkHttpService {
 
     /** @throws IOException the file cannot be used */
     static SdkHttpClient.Builder<?> trusting(Optional<CaFile> file) throws IOException {
-        return trusting(file, Optional.empty());
+        return new ClientBuilder(file.isPresent() ? file.get().trustManager() : Tls.trustManager(Optional.empty()));
     }
 
-    /** @param javaStore replaces the {@code cacerts} of the runtime */
-    static SdkHttpClient.Builder<?> trusting(Optional<CaFile> file, Optional<KeyStore> javaStore) throws IOException {
-        if (file.isEmpty() && CaFile.isJavaStoreNamed()) {
-            // Released versions knew only this way. Java's rules stay with it: they accept certificates that have the host only as their common name.
-            return new ClientBuilder(Optional.empty());
-        }
-        return new ClientBuilder(Optional.of(file.isPresent() ? file.get().trustManager() : DefaultTrust.with(javaStore)));
-    }
-
-    /** @param trust empty for Java's own store */
-    private record ClientBuilder(Optional<TrustManager> trust) implements SdkHttpClient.Builder<ClientBuilder> {
+    private record ClientBuilder(TrustManager trust) implements SdkHttpClient.Builder<ClientBuilder> {
 
         /** The SDK's own connections go to the first address of a name only, but they know its settings for a proxy, which then does the dialling. */
         @Override
         public SdkHttpClient buildWithDefaults(AttributeMap defaults) {
-            TrustManager[] managers = trust.map(manager -> new TrustManager[] {manager}).orElse(null);
+            TrustManager[] managers = {trust};
             if (ProxyConfiguration.builder().build().host() != null) {
                 return UrlConnectionHttpClient.builder().connectionTimeout(CONNECT_TIMEOUT).socketTimeout(READ_TIMEOUT)
                         .tlsTrustManagersProvider(() -> managers).buildWithDefaults(defaults);

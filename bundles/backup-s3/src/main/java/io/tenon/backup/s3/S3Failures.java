@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.InvalidAlgorithmParameterException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -103,13 +102,11 @@ final class S3Failures {
         }
         List<Throwable> causes = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).toList();
         Throwable root = causes.getLast();
-        if (root instanceof InvalidAlgorithmParameterException && CaFile.isJavaStoreNamed()) {
-            return "Java reads no certificate from its trust store; add -Djavax.net.ssl.trustStorePassword, or name a PEM file with ca-file=FILE in the URL";
-        }
         if (causes.stream().anyMatch(GeneralSecurityException.class::isInstance)) {
             return "the server's certificate is not trusted: " + clean(HandshakeFailure.reason(failure)) + location.trustedFile()
                     .map(file -> "; the trusted authorities are those of " + file.name() + " (" + file.setting() + ")")
-                    .orElse("; name the PEM file of a private authority with ca-file=FILE in the URL");
+                    .orElse((CaFile.isJavaStoreNamed() ? "; Java reads its trust store only with -Djavax.net.ssl.trustStorePassword, if it has one" : "")
+                            + "; name the PEM file of a private authority with ca-file=FILE in the URL");
         }
         if (root instanceof IOException network) {
             return (network.getClass() == IOException.class ? "" : network.getClass().getSimpleName() + ": ") + clean(String.valueOf(network.getMessage()))
