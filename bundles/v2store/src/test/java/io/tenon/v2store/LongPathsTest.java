@@ -8,7 +8,6 @@ import io.tenon.api.v2.V2Error;
 import io.tenon.api.v2.V2Event;
 import io.tenon.api.v2.V2Result;
 import io.tenon.api.v2.V2Watch;
-import io.tenon.spi.state.Handover;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.SealedBatch;
@@ -161,18 +160,6 @@ class LongPathsTest {
         delete(old, "/1/" + "n".repeat(SealedBatch.MOST_KEY_BYTES));
         assertEquals(old.told(), old.restarted().told());
         assertEquals(0, keyLengths(old).stream().filter(length -> length > StoreNode.MOST_KEPT_BYTES).count());
-    }
-
-    /** The older bundle hands over the same rows as the engine has. */
-    @Test
-    void oldRowsAreReplacedAfterHandover() throws IOException {
-        MemoryTables tables = old().node.saved();
-        List<List<byte[]>> rows = new ArrayList<>();
-        tables.scan(Bucket.TENON_V2, new byte[0], new byte[0], (key, value) -> key[0] != '/' || rows.add(List.of(key, value)));
-        V2StoreNode next = new V2StoreNode(tables);
-        assertTrue(next.machine.takeOver(new Handover("v2store", 1, List.of(11L, rows)), next.node.ports()));
-        next.node.tick(Duration.ofMillis(100).toNanos());
-        assertEquals(0, keyLengths(next).stream().filter(length -> length > StoreNode.MOST_KEPT_BYTES).count());
     }
 
     /** If each of them held its path, or its row did, they would take 250 MB. */

@@ -170,8 +170,8 @@ final class Survivors {
                 .collect(Collectors.toCollection(TreeSet::new));
         // An applied index proves nothing: acknowledged writes may follow it in the log.
         if (!unknown.isEmpty() && answers.stream().anyMatch(state -> !(state instanceof PeerState.Running other && other.peer().id() == best.peer().id()))) {
-            return Notice.forOperator(reason + ". The logs cannot be compared, because etcd or Tenon without --tenon-peers runs at " + String.join(", ", unknown)
-                    + ". Attach the missing volumes again, start Tenon with that flag there, or " + RECOVER);
+            return Notice.forOperator(reason + ". The logs cannot be compared, because etcd or Tenon without --tenon-peers runs at "
+                    + String.join(", ", unknown) + ". Attach the missing volumes again, start Tenon with that flag there, or " + RECOVER);
         }
         return Notice.forOperator(reason, new Notice.Advice.Force(best.peer().name()));
     }

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.membership.rules.Notice.Advice;
 import io.tenon.spi.transport.PeerAddress;
@@ -25,6 +27,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -255,7 +258,9 @@ class DiagnosisTest {
     void memberThatTellsNoLogPreventsTheChoice() {
         list = listOf(1, 2, 3, 4);
         haveEmptyDisks(2, 3);
-        UNMANAGED
+        String members = voters(1, 2, 3, 4).stream().map(MemberJson::write).collect(Collectors.joining(",", "[", "]"));
+        ports.put(url(4), (request, reply) -> reply.accept(new PeerAnswer(request.path().equals("/members") ? 200 : 404,
+                Map.of("X-Etcd-Cluster-ID", Long.toHexString(CLUSTER)), ByteString.copyFromUtf8(members))));
         assertManual("etcd or Tenon without --tenon-peers runs at " + url(4), new Node(1, voters(1, 2, 3, 4), 2, 10));
     }
 
