@@ -5,6 +5,7 @@ import io.tenon.rollout.code.SignedJars;
 import io.tenon.rollout.peer.JarTransfer;
 import io.tenon.rollout.record.JarValue;
 import java.io.IOException;
+import java.util.Optional;
 
 /** The parts of this member that the check and the making of a change both need. */
 public record MemberParts(MemberValues values, MemberPolicy policy, EngineChange engine, JarTransfer transfer) {
@@ -17,6 +18,11 @@ public record MemberParts(MemberValues values, MemberPolicy policy, EngineChange
     /** The jar of a choice, if this member accepts it now. Blocks. */
     SignedJars.Jar obtain(String bundle, JarValue value) throws CodeRefusedException, IOException {
         SignedJars.Jar jar = transfer.obtain(value, values.board().read().running().orElseThrow().identity().memberId());
+        // A refusal, unlike a failed update, does not keep a member from starting.
+        Optional<String> misfit = values.choices().misfit(jar.file());
+        if (misfit.isPresent()) {
+            throw new CodeRefusedException(bundle + " " + value.version() + " " + misfit.get());
+        }
         // Locks go by the name in the choice.
         if (!jar.name().text().equals(bundle)) {
             throw new CodeRefusedException("the jar " + value + " has the bundle " + jar.name().text() + ", not " + bundle);

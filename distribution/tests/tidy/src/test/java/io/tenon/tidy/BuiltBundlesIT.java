@@ -93,18 +93,7 @@ class BuiltBundlesIT {
         }
     }
 
-    /** Without this header, the kernel would let an old version replace the bundle and bypass the audit log (ADR 71). */
-    @Test
-    void edgesDeclareThatTheyDescribeCalls() throws IOException {
-        var sourceTree = SourceTree.here();
-        for (String edge : List.of("listener", "api-grpc", "api-json", "api-v2", "console", "shell")) {
-            try (var content = new JarFile(sourceTree.jar("bundles/" + edge).orElseThrow().toFile())) {
-                assertEquals("true", content.getManifest().getMainAttributes().getValue("Tenon-Describes-Calls"), edge);
-            }
-        }
-    }
-
-    /** Without this requirement, an older node would run the bundle until its first use of a newer contract (ADR 89). */
+    /** Without this requirement, a node of another release would run the bundle until its first use of a changed contract (ADR 89). */
     @Test
     void replaceableBundlesRequireTheirMinorRelease() throws IOException {
         var sourceTree = SourceTree.here();

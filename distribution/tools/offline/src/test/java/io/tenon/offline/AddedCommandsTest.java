@@ -136,8 +136,16 @@ class AddedCommandsTest {
 
     @Test
     void versionWithoutCommandsLeavesTheShippedOnes() throws IOException {
-        jar("deploy/released.jar", "one 3.0.0", "first", "");
+        jar("deploy/empty.jar", "one 3.0.0", "first", "");
         assertEquals("one.jar", util("first").ok());
+    }
+
+    @Test
+    void versionOfAnotherReleaseLeavesTheShippedCommands() throws IOException {
+        String requirement = "\nRequire-Capability: tenon.release;filter:=\"(version>=%s)\"";
+        jar(SHIPPED, "one 1.0.0" + requirement.formatted("0.5.0"), "first", Sample.class.getName());
+        deploy("old.jar", "one 3.0.0" + requirement.formatted("0.4.0"), "first");
+        assertRunsWithWarning("one.jar", "old.jar does not fit: it was built for Tenon 0.4, and this is Tenon 0.5");
     }
 
     @Test

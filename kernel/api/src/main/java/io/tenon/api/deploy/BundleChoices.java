@@ -1,8 +1,10 @@
 package io.tenon.api.deploy;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -39,6 +41,12 @@ public interface BundleChoices {
 
     /** Every bundle that has a usable jar, also those of the installation that are not installed in the framework. */
     List<PlannedBundle> bundles();
+
+    /**
+     * Why a jar can never replace the installation's version of its bundle: it was built for another minor release. The text is the rest of a sentence about
+     * the jar. Blocks on the disk.
+     */
+    Optional<String> misfit(Path jar) throws IOException;
 
     /** Blocks like a change until the changes that are under way have ended. Until then, queries describe the state before them. */
     DeployOutcome awaitChanges();

@@ -7,9 +7,11 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.osgi.framework.Version;
 
@@ -22,10 +24,11 @@ import org.osgi.framework.Version;
 public record BundleManifest(BundleName name, Version version, Map<String, String> headers, Set<String> needs, Set<String> offers) {
     public static final String PACKAGE = "the package ";
     public static final String SERVICE = "the service ";
-    /** Marks a bundle that passes calls, or the identity of their clients, to the filters. */
-    public static final String DESCRIBES_CALLS = "Tenon-Describes-Calls";
     /** A profile installs a bundle with this header, but starts it only if the flag that the header names is on. */
     public static final String STARTS_WITH = "Tenon-Starts-With";
+    /** The capability of {@code kernel/api} that has the version of the release (ADR 89). */
+    public static final String RELEASE = "tenon.release";
+    private static final Pattern OLDEST_RELEASE = Pattern.compile("version>=(\\d+\\.\\d+)");
 
     /**
      * @param location the file, if its name is one of the bundle's names
@@ -50,7 +53,7 @@ public record BundleManifest(BundleName name, Version version, Map<String, Strin
         return made;
     }
 
-    static BundleManifest of(JarFile jar, String location) throws IOException {
+    public static BundleManifest of(JarFile jar, String location) throws IOException {
         return of(jar.getManifest() == null ? Map.of() : jar.getManifest().getMainAttributes(), location);
     }
 
@@ -61,6 +64,22 @@ public record BundleManifest(BundleName name, Version version, Map<String, Strin
 
     private static String words(String namespace) {
         return "the " + namespace.substring(namespace.lastIndexOf('.') + 1) + " ";
+    }
+
+    /**
+     * Why this jar cannot replace the installation's version of its bundle, as the rest of a sentence about the jar. The contracts between Tenon's own bundles
+     * change with each minor release (ADR 89), so a jar of another one would fail at some later call, or bypass a protection that it does not know.
+     */
+    public Optional<String> misfit(BundleManifest shipped) {
+        Optional<String> built = minorRelease();
+        return shipped.minorRelease().filter(own -> !built.equals(Optional.of(own))).map(own -> "does not fit: it was built for "
+                + built.map(release -> "Tenon " + release).orElse("an earlier Tenon") + ", and this is Tenon " + own + ", which has its own " + name.text());
+    }
+
+    /** The oldest release that the bundle requires, such as {@code 0.4}; empty if it states none. */
+    private Optional<String> minorRelease() {
+        return mandatory("Require-Capability").stream().filter(need -> need.paths().contains(RELEASE))
+                .flatMap(need -> OLDEST_RELEASE.matcher(need.directives().getOrDefault("filter", "")).results()).map(found -> found.group(1)).findFirst();
     }
 
     /** The clauses of a header that are not optional. */

@@ -64,6 +64,11 @@ public record Installation(List<BundleJar> jars, Map<String, Integer> levels, Pr
         return jars.stream().filter(jar -> jar.symbolicName().equals(symbolicName)).findFirst();
     }
 
+    /** As {@link BundleManifest#misfit}; empty for a bundle that the installation does not have. */
+    public Optional<String> misfit(BundleManifest jar) {
+        return find(jar.name().symbolicName()).flatMap(shipped -> jar.misfit(shipped.manifest()));
+    }
+
     public boolean isKernelOrLibrary(String symbolicName) {
         return levels.getOrDefault(symbolicName, NODE_LEVEL) <= KERNEL_LEVEL;
     }

@@ -58,7 +58,8 @@ final class JarSelection {
             copy(last, JarSource.COPY).ifPresent(usable::add);
             noteProtection(last);
         }
-        usable.sort(Comparator.comparing(BundleJar::version).reversed().thenComparing(jar -> jar.file().getFileName()));
+        usable.sort(Comparator.comparing((BundleJar jar) -> in.installation().misfit(jar.manifest()).isPresent())
+                .thenComparing(BundleJar::version, Comparator.reverseOrder()).thenComparing(jar -> jar.file().getFileName()));
         usable.stream().filter(jar -> deployed.add(jar.symbolicName())).forEach(this::select);
     }
 
@@ -122,8 +123,12 @@ final class JarSelection {
                 .map(jar -> jar.from(source, choice.fact(Fact.FILE).isEmpty() ? jar.file() : Path.of(choice.fact(Fact.FILE))));
     }
 
+    /** A jar of another release selects no version, but its bundle stays turned on: it may be a protection. */
     private void select(BundleJar jar) {
-        if (!in.installation().isKernelOrLibrary(jar.symbolicName())) {
+        Optional<String> misfit = in.installation().misfit(jar.manifest());
+        if (misfit.isPresent()) {
+            warn(jar.symbolicName(), jar.text() + " from " + jar.file() + " " + misfit.get());
+        } else if (!in.installation().isKernelOrLibrary(jar.symbolicName())) {
             jars.put(jar.symbolicName(), jar);
         }
     }

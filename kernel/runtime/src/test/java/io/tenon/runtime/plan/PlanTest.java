@@ -94,6 +94,35 @@ class PlanTest {
     }
 
     @Test
+    void protectionOfAnotherReleaseRunsAsShipped() {
+        node.profile = "minimal";
+        node.write("old.jar", jar("old", "limit", 9));
+        assertPlanned("limit", RUNNING,
+                "limit 9.0.0 from old.jar does not fit: it was built for Tenon 0.4, and this is Tenon 0.5, which has its own limit");
+        assertEquals("", node.plan().digest("limit"));
+        assertEquals(List.of(), node.plan().obstacles());
+    }
+
+    @Test
+    void keptJarOfAnotherReleaseIsNotUsed() {
+        node.update(jar("old", "lease", 9), KEPT);
+        assertEquals("", node.settle().digest("lease"));
+    }
+
+    @Test
+    void jarOfAnotherReleaseHidesNoJarThatFits() {
+        node.write("old.jar", jar("old", "lease", 9));
+        node.write("fix.jar", jar("good", "lease", 4));
+        assertEquals("good lease 4", node.settle().digest("lease"));
+    }
+
+    @Test
+    void addedBundleOfAnEarlierReleaseRuns() {
+        node.write("filter.jar", jar("old", "filter", 1));
+        assertPlanned("filter", RUNNING, "");
+    }
+
+    @Test
     void protectionThatFailsAtAStartHoldsTheMember() {
         node.write("filter.jar", jar("broken", "filter", 1));
         assertEquals(List.of(new Lack("the protection filter", "clients", "it is broken; replace or remove filter.jar")), node.settle().obstacles());

@@ -53,8 +53,9 @@ final class PlannedNode {
     boolean serves;
     private final Map<String, BundleJar> copies = new TreeMap<>();
 
-    private static BundleManifest manifest(String name, String version, String location) {
+    private static BundleManifest manifest(String name, String version, String location, String release) {
         Map<String, String> headers = new TreeMap<>(HEADERS.getOrDefault(name, Map.of()));
+        headers.merge("Require-Capability", "tenon.release;filter:=\"(version>=" + release + ")\"", (first, second) -> first + "," + second);
         headers.putAll(Map.of("Bundle-SymbolicName", name, "Bundle-Version", version));
         return BundleManifest.of(headers, location);
     }
@@ -62,7 +63,7 @@ final class PlannedNode {
     private static Installation installation(String version) {
         List<BundleJar> jars = Stream.of("lib-rocksdb", "runtime", "raft", "wal", "cluster", "v2store", "lease", "auth", "mvcc", "option", "limit",
                 "storage-mvstore", "storage-rocksdb", "api-v2", "gogo", "tool")
-                .map(name -> BundleJar.shipped(manifest(name, version, name + ".jar"), Path.of(name)))
+                .map(name -> BundleJar.shipped(manifest(name, version, name + ".jar", "0.5.0"), Path.of(name)))
                 .toList();
         Map<String, Integer> levels = new TreeMap<>(Map.of("lib-rocksdb", 1, "runtime", 2, "gogo", 5, "tool", 5));
         jars.forEach(jar -> levels.putIfAbsent(jar.symbolicName(), 3));
@@ -73,10 +74,10 @@ final class PlannedNode {
         }
     }
 
-    /** The bundle "filter" is a protection, and "engine" has the engine "own". */
+    /** The bundle "filter" is a protection, and "engine" has the engine "own". A jar of the quality "old" was built for an earlier release. */
     static BundleJar jar(String quality, String name, int version) {
-        return new BundleJar(manifest(name, String.valueOf(version), ""), JarSource.FOLDER, Path.of(name), Path.of(name), quality + " " + name + " " + version,
-                Optional.empty(), name.equals("filter") || name.equals("limit"));
+        return new BundleJar(manifest(name, String.valueOf(version), "", quality.equals("old") ? "0.4.0" : "0.5.1"), JarSource.FOLDER, Path.of(name),
+                Path.of(name), quality + " " + name + " " + version, Optional.empty(), name.equals("filter") || name.equals("limit"));
     }
 
     void write(String file, BundleJar jar) {

@@ -111,10 +111,6 @@ public final class InstalledFlags {
             own.ifPresent(flags -> jars.put(flags.bundle(), jar));
             own.ifPresent(flags -> present.add(flags.bundle()));
             own.ifPresent(shipped::add);
-            if (own.isEmpty()) {
-                // The jar of an earlier release declares nothing, and reads its flags nevertheless.
-                addCopy(home.resolve(COPIES).resolve("tenon-" + name));
-            }
         } catch (BadFlagException invalid) {
             throw new IOException(jar + ": " + invalid.getMessage(), invalid);
         } catch (IOException damaged) {

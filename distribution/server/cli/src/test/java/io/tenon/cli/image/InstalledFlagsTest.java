@@ -80,14 +80,6 @@ class InstalledFlagsTest {
     }
 
     @Test
-    void jarOfAnEarlierReleaseKeepsItsFlags() throws IOException {
-        keepCopy();
-        jar(SHIPPED, "old", "");
-        InstalledFlags.declare(home).check(Flags.parse(Map.of("mail-server", "a")));
-        assertEquals(Set.of("mail"), DeclaredFlags.neededBundles(Flags.parse(Map.of("mail-server", "a"))));
-    }
-
-    @Test
     void deployedVersionAddsToTheShippedFlags() throws IOException {
         jar(SHIPPED, MAIL);
         jar("deploy/mail-2.0.jar", "[mail-port]\nhelp = x");

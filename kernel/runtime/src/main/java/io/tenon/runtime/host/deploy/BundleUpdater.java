@@ -2,23 +2,18 @@ package io.tenon.runtime.host.deploy;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.BundleFlags;
-import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.Secrets;
 import io.tenon.api.deploy.DeployOutcome;
-import io.tenon.api.deploy.ManifestClause;
 import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.runtime.host.deploy.BundleStarter.StuckException;
 import io.tenon.runtime.plan.BundleJar;
-import io.tenon.runtime.plan.BundleManifest;
-import io.tenon.spi.call.CallFilter;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -108,28 +103,7 @@ final class BundleUpdater {
     }
 
     private Optional<String> refusal(Optional<Bundle> bundle, BundleJar next) {
-        return bundle.flatMap(FrameworkBundles::pin).or(() -> ImportCheck.complaint(next, framework.release(), framework.offered(bundle)))
-                .or(() -> bundle.flatMap(replaced -> filterComplaint(next, replaced)));
-    }
-
-    /**
-     * Refuses a version of an edge that predates the filters of calls, while a flag asks for a filter such as the audit log (ADR 71). The manifests decide,
-     * so this finds a mistake and no malicious jar. The installation's own version can always come back.
-     */
-    private Optional<String> filterComplaint(BundleJar next, Bundle replaced) {
-        if (next.isShipped() || Boolean.parseBoolean(next.manifest().header(BundleManifest.DESCRIBES_CALLS))
-                || !Boolean.parseBoolean(replaced.getHeaders("").get(BundleManifest.DESCRIBES_CALLS))) {
-            return Optional.empty();
-        }
-        return framework.replaceable().stream().filter(BundleUpdater::hasFilter).map(filter -> FrameworkBundles.name(filter).text())
-                .filter(DeclaredFlags.neededBundles(flags.config())::contains).findFirst()
-                .map(filter -> "does not fit: it does not describe its calls to filters, and the flags ask for that of " + filter
-                        + "; remove the jar, or use a newer version");
-    }
-
-    private static boolean hasFilter(Bundle bundle) {
-        return ManifestClause.parse(Objects.requireNonNullElse(bundle.getHeaders("").get(Constants.IMPORT_PACKAGE), "")).stream()
-                .anyMatch(clause -> clause.paths().contains(CallFilter.class.getPackageName()));
+        return bundle.flatMap(FrameworkBundles::pin).or(() -> ImportCheck.complaint(next, framework.release(), framework.offered(bundle)));
     }
 
     private DeployOutcome replace(Bundle bundle, BundleJar next) {

@@ -41,6 +41,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.jar.JarFile;
 import org.osgi.framework.BundleContext;
 
 /**
@@ -186,6 +187,13 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
     }
 
     @Override
+    public Optional<String> misfit(Path file) throws IOException {
+        try (JarFile jar = new JarFile(file.toFile(), false)) {
+            return state.installation.misfit(BundleManifest.of(jar, ""));
+        }
+    }
+
+    @Override
     public DeployOutcome awaitChanges() {
         return supervisor.run(() -> NO_CHANGE);
     }
@@ -218,7 +226,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
             if (same.isPresent() && lifetime == Lifetime.UNTIL_RESTART) {
                 return supervisor.updater.stuck(jar.symbolicName()).orElseGet(() -> supervisor.updater.replace(same.get()));
             }
-            // As released, this starts a bundle that was not installed. A kept update selects only the version.
+            // This starts a bundle that was not installed. A kept update selects only the version.
             state.plan().find(jar.symbolicName()).filter(entry -> entry.state() == RunState.ABSENT && lifetime == Lifetime.UNTIL_RESTART)
                     .ifPresent(entry -> choose(Choices.state(entry,
                             entry.jar().manifest().header(BundleManifest.STARTS_WITH).isEmpty() ? RunState.RUNNING : RunState.STOPPED), lifetime));
@@ -243,6 +251,10 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
             return lifetime == Lifetime.UNTIL_RESTART && supervisor.framework.find(name).isEmpty() && shipped.orElseThrow().version().equals(jar.version())
                     ? carryOut(name, jar.text() + " runs")
                     : new DeployOutcome.Refused(jar.text() + " " + FrameworkBundles.pinOfKernel(shipped.orElseThrow().file()));
+        }
+        Optional<String> misfit = state.installation.misfit(jar.manifest());
+        if (misfit.isPresent()) {
+            return new DeployOutcome.Refused(jar.text() + " " + misfit.get());
         }
         state.inventory.add(jar);
         state.failed.forget(jar.digest()::equals);

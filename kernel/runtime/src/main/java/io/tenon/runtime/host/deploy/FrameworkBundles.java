@@ -165,7 +165,7 @@ record FrameworkBundles(BundleContext bundles) {
     /** The version of Tenon, as the framework compares it with the requirements of bundles. */
     Version release() {
         return Stream.of(bundles.getBundles()).flatMap(bundle -> Stream.ofNullable(bundle.adapt(BundleRevision.class)))
-                .flatMap(revision -> revision.getDeclaredCapabilities(ImportCheck.RELEASE).stream())
+                .flatMap(revision -> revision.getDeclaredCapabilities(BundleManifest.RELEASE).stream())
                 .map(offer -> (Version) offer.getAttributes().get(Constants.VERSION_ATTRIBUTE)).findFirst().orElse(Version.emptyVersion);
     }
 

@@ -2,6 +2,7 @@ package io.tenon.runtime.host.deploy;
 
 import io.tenon.api.deploy.ManifestClause;
 import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.BundleManifest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,8 +18,6 @@ import org.osgi.framework.VersionRange;
  * the bundle; if that fails the old version comes back too, but after an interruption.
  */
 final class ImportCheck {
-    /** The capability of {@code kernel/api} that has the version of the release (ADR 89). */
-    static final String RELEASE = "tenon.release";
     private static final List<String> CONTRACTS = List.of("io.tenon.api", "io.tenon.spi", "io.tenon.wire");
 
     private ImportCheck() {
@@ -40,7 +39,7 @@ final class ImportCheck {
     private static Optional<String> firstUnsatisfied(BundleJar jar, Version release, Map<String, SortedSet<Version>> offered) throws InvalidSyntaxException {
         for (ManifestClause need : jar.manifest().mandatory(Constants.REQUIRE_CAPABILITY)) {
             String filter = need.directives().getOrDefault(Constants.FILTER_DIRECTIVE, "(version=*)");
-            if (need.paths().contains(RELEASE) && !FrameworkUtil.createFilter(filter).matches(Map.of(Constants.VERSION_ATTRIBUTE, release))) {
+            if (need.paths().contains(BundleManifest.RELEASE) && !FrameworkUtil.createFilter(filter).matches(Map.of(Constants.VERSION_ATTRIBUTE, release))) {
                 String wanted = filter.replaceFirst("^\\(version>=([^()]*)\\)$", "$1 or newer");
                 return Optional.of("does not fit: it needs Tenon " + wanted + ", and this node is Tenon " + release);
             }

@@ -58,7 +58,10 @@ record PlanReport(List<PlannedBundle> bundles, List<DeployedFile> files, List<St
             return new DeployedFile(file, failure.get() instanceof DeployOutcome.Refused ? State.REFUSED : State.FAILED, failure.get().text());
         }
         Plan.Entry used = next.bundles().get(name);
-        if (used.jar().isShipped()) {
+        Optional<String> misfit = state.installation.misfit(jar.manifest());
+        if (misfit.isPresent()) {
+            return new DeployedFile(file, State.REFUSED, jar.text() + " " + misfit.get());
+        } else if (used.jar().isShipped()) {
             return used.jar().manifest().headers().equals(jar.manifest().headers())
                     ? new DeployedFile(file, State.DEPLOYED, jar.text() + " is part of the installation, whose jar is used")
                     : new DeployedFile(file, State.REFUSED, jar.text() + " " + FrameworkBundles.pinOfKernel(used.jar().file()));

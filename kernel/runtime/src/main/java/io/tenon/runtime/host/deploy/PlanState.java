@@ -17,7 +17,8 @@ final class PlanState {
     final Inventory inventory;
     final FailedJars failed;
     final NodeFlags flags;
-    Installation installation;
+    /** Any thread may read it. */
+    volatile Installation installation;
     Choices stored;
     Choices temporary = Choices.NONE;
     Set<String> engines;

@@ -10,9 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.DeployOutcome;
-import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.runtime.plan.BundleJar;
-import io.tenon.runtime.plan.BundleManifest;
 import io.tenon.spi.node.FlagCheck;
 import io.tenon.spi.transport.LocalMember;
 import java.io.IOException;
@@ -155,35 +153,6 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         }
         assertEquals("org.a 2.0.0 failed: the check of its flags takes longer than 2000 ms; 1.0.0 runs again", rolledBack(deploy(content(jar))));
         assertRuns("1.0.0", bundle);
-    }
-
-    private Path jarWithHeader(String name, String header, String value) {
-        Map<String, String> headers = TestJars.headers(name, "2.0.0");
-        headers.put(header, value);
-        return TestJars.write(temp.resolve(name + ".jar"), TestJars.bytes(headers));
-    }
-
-    @Test
-    void edgeWithoutFiltersIsRefusedOnlyWhileFlagAsksForOne() throws BundleException, IOException {
-        Path current = jarWithHeader(NAME, BundleManifest.DESCRIBES_CALLS, "true");
-        Bundle edge = ofImage(current, 4);
-        Path filter = jarWithHeader("org.filter", Constants.IMPORT_PACKAGE, "io.tenon.spi.call;resolution:=optional");
-        ofImage(Files.copy(filter, temp.resolve("without-flags.jar")), 4);
-        BundleJar old = content(jar("1.0.0", TestActivators.Good.class));
-        assertTrue(deploy(old).isDone());
-        assertTrue(deploy(content(current)).isDone());
-        try (FileSystem entries = FileSystems.newFileSystem(filter)) {
-            Files.createDirectories(entries.getPath(BundleFlags.RESOURCE).getParent());
-            Files.writeString(entries.getPath(BundleFlags.RESOURCE), "[mail-server]\nhelp = x\nstarts = true");
-        }
-        assertTrue(deploy(content(filter)).isDone());
-        String reason = "does not fit: it does not describe its calls to filters, and the flags ask for that of org.filter; "
-                + "remove the jar, or use a newer version";
-        assertEquals(new DeployOutcome.Refused("org.a 1.0.0 " + reason), deploy(old));
-        assertEquals(new DeployOutcome.Refused("org.a 1.0.0 " + reason), bundleUpdater.load(old, 4));
-        assertRuns("2.0.0", edge);
-        assertTrue(deploy(content(current)).isDone());
-        assertTrue(deploy(old.from(JarSource.INSTALLATION, current)).isDone());
     }
 
     @Test
