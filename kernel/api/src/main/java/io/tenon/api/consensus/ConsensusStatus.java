@@ -13,6 +13,11 @@ import java.util.Set;
 public record ConsensusStatus(long id, Role role, long leader, long term, long commit, long lastIndex, boolean learner,
                               Set<ElectionRule> rules, long lastTerm) {
 
+    /** The state of a provider that does not tell the term of its last entry. */
+    public ConsensusStatus(long id, Role role, long leader, long term, long commit, long lastIndex, boolean learner, Set<ElectionRule> rules) {
+        this(id, role, leader, term, commit, lastIndex, learner, rules, 0);
+    }
+
     /** The current role of this member. */
     public enum Role { FOLLOWER, PRE_CANDIDATE, CANDIDATE, LEADER }
 

@@ -18,6 +18,12 @@ import java.util.Optional;
 public record NodeStatus(String name, String serverVersion, Optional<String> clusterVersion, Optional<Running> running,
                          List<OptionStatus> options, List<String> transports, Optional<String> versionHold) {
 
+    /** The status of a member that does not hold the cluster's version back. */
+    public NodeStatus(String name, String serverVersion, Optional<String> clusterVersion, Optional<Running> running, List<OptionStatus> options,
+                      List<String> transports) {
+        this(name, serverVersion, clusterVersion, running, options, transports, Optional.empty());
+    }
+
     /**
      * A node that has booted.
      *

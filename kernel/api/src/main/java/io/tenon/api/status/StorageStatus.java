@@ -11,5 +11,10 @@ package io.tenon.api.status;
  */
 public record StorageStatus(String engine, State state, long allocatedBytes, long inUseBytes, long diskBytes) {
 
+    /** For an engine that does not compress. */
+    public StorageStatus(String engine, State state, long allocatedBytes, long inUseBytes) {
+        this(engine, state, allocatedBytes, inUseBytes, allocatedBytes);
+    }
+
     public enum State { ATTACHED, DETACHED }
 }
