@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
+import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import io.tenon.testkit.TestEffort;
 import io.tenon.wire.etcdserverpb.AuthUserListRequest;
@@ -42,7 +43,8 @@ class ReleasedDirectoriesIT {
 
     /** The processes that wrote the mvstore directories were killed. Each directory has 20 values of 9 KB, which mvstore holds as large rows. */
     @ParameterizedTest
-    @CsvSource({"424c18bb, mvstore, 63, 2376842218", "424c18bb, rocksdb, 63, 740648821", "424c18bb, bolt, 63, 2589974015", "424c18bb, memory, 63, 2496274914",
+    @CsvSource({"863b0cd7, mvstore, 63, 2250885243", "863b0cd7, rocksdb, 63, 3001493789", "863b0cd7, bolt, 63, 3751742940", "863b0cd7, memory, 63, 3066327277",
+        "424c18bb, mvstore, 63, 2376842218", "424c18bb, rocksdb, 63, 740648821", "424c18bb, bolt, 63, 2589974015", "424c18bb, memory, 63, 2496274914",
         "6d02ea62, mvstore, 63, 94989048", "6d02ea62, rocksdb, 63, 2799426579", "6d02ea62, bolt, 63, 1547525765", "6d02ea62, memory, 63, 2610263369",
         "f4b029e7, mvstore, 75, 4255313970", "f4b029e7, rocksdb, 75, 2478690787", "f4b029e7, bolt, 75, 136512693", "f4b029e7, memory, 75, 296999832"})
     void directoryOfARecentReleaseIsServedAndUndeleted(String release, String engine, long revision, long hash) throws Exception {
@@ -82,7 +84,7 @@ class ReleasedDirectoriesIT {
 
     /** The continuous backup of the mvstore member. An ordinary run recovers its base, a revision in the middle, the corrected one, and the last one. */
     @ParameterizedTest
-    @CsvSource({"424c18bb, 1 32 63", "6d02ea62, 1 32 63", "f4b029e7, 1 38 73 75"})
+    @CsvSource({"863b0cd7, 1 32 63", "424c18bb, 1 32 63", "6d02ea62, 1 32 63", "f4b029e7, 1 38 73 75"})
     void backupOfARecentReleaseGivesItsRevisions(String release, String sample) throws IOException {
         Path backup = unpack(release, "backup");
         List<String> hashes = Files.readAllLines(Path.of("src/test/resources/released", release, "backup-hashes.txt")).stream()
@@ -92,6 +94,23 @@ class ReleasedDirectoriesIT {
             Path snapshot = folder.resolve(revision + ".db");
             TenonUtil.ok("backup", "restore", backup, "--revision=" + revision, "--output", snapshot);
             assertEquals(CORRECTED_HASHES.getOrDefault(release + " " + revision, hashes.get(revision - 1)), TenonUtil.ok("hashkv", snapshot).strip());
+        }
+    }
+
+    /** The member has kept choices of its own, with the jar of {@code notes}, choices of its cluster, and an exception from them. */
+    @Test
+    void choicesOfAReleaseStayInForce() throws Exception {
+        try (TenonServer server = TenonServer.start(unpack("863b0cd7", "choices"), "--name", "choices", "--tenon-rollout=insecure");
+                V2Client http = new V2Client(server.endpoint())) {
+            String shown = server.shell().runAll(List.of("config", "choices")).ok().replaceAll(" +", " ");
+            for (String line : List.of("max-txn-ops 200 ", "quota-backend-bytes 3221225472 ", "tenon-protect /app/ ", "snapshot-count 5000 ",
+                    "raft-prevote stopped")) {
+                assertTrue(shown.contains("\n" + line), line + " in " + shown);
+            }
+            assertEquals(200, http.send(V2Client.Call.get("/v2/keys/")).status());
+            assertEquals("hello", http.send(V2Client.Call.get("/api/notes/greeting")).body());
+            Await.value("the cluster's choices", () -> server.shell().run("rollout status").output(),
+                    status -> status.startsWith("No differences; 1 of 1") && status.contains("tenon-protect"));
         }
     }
 
