@@ -11,6 +11,7 @@ import io.tenon.api.comparison.MemberComparison;
 import io.tenon.api.config.LiveFlags;
 import io.tenon.api.config.LogLevels;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.contract.Contracts;
 import io.tenon.api.deploy.BundleChoices;
 import io.tenon.api.deploy.Deployments;
 import io.tenon.api.history.KeyRecovery;
@@ -50,25 +51,25 @@ public final class NodeServices {
     final ClientCalls calls;
 
     @Activate
-    public NodeServices(BundleContext bundles, @Reference NodeConfig config, @Reference(target = Slot.TARGET) OperatorCommands commands,
+    public NodeServices(BundleContext bundles, @Reference NodeConfig config, @Reference(target = Slot.TARGET) Contracts contracts,
                         @Reference(target = Slot.TARGET) KeyValues keys, @Reference(target = Slot.TARGET) Watches watches,
-                        @Reference(target = Slot.TARGET) KeyRecovery recovery, @Reference(target = Slot.TARGET) Auth auth,
-                        @Reference(target = Slot.TARGET) Gate gate, @Reference(target = Slot.TARGET) Proposals proposals,
+                        @Reference(target = Slot.TARGET) Auth auth, @Reference(target = Slot.TARGET) Gate gate,
+                        @Reference(target = Slot.TARGET) Proposals proposals, @Reference(target = Slot.TARGET) Reconfiguration consensus,
                         @Reference(target = Slot.TARGET) Deployments deployments, @Reference(target = Slot.TARGET) EngineSwaps swaps,
                         @Reference(target = Slot.TARGET) RequestMemory memory, @Reference(target = Slot.TARGET) StatusBoard board,
                         @Reference(target = Slot.TARGET) Cluster cluster, @Reference(target = Slot.TARGET) Maintenance maintenance,
-                        @Reference(target = Slot.TARGET) Reconfiguration consensus, @Reference(target = Slot.TARGET) MemberComparison comparison,
                         @Reference(target = Slot.TARGET) PeerCalls peers, @Reference(target = Slot.TARGET) LiveFlags live,
                         @Reference(target = Slot.TARGET) LogLevels log, @Reference(target = Slot.TARGET) ClientCalls calls,
                         @Reference(target = Slot.TARGET) BundleChoices choices) {
         this.config = config;
         this.bundles = bundles;
-        this.commands = commands;
+        commands = contracts.slot(OperatorCommands.class);
+        MemberComparison comparison = contracts.slot(MemberComparison.class);
         overview = new ClusterOverview.Services(board, cluster, maintenance, consensus, comparison, peers);
         flags = new FlagList(config, live, log);
         this.keys = keys;
         this.watches = watches;
-        this.recovery = recovery;
+        recovery = contracts.slot(KeyRecovery.class);
         this.auth = auth;
         this.gate = gate;
         this.proposals = proposals;

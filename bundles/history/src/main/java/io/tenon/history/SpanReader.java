@@ -215,7 +215,7 @@ final class SpanReader {
         }
     }
 
-    /** The bin follows no changes in a keyspace that the application does not use, and none for an interpreter that is older than the undo. */
+    /** The bin follows no changes in a keyspace that the application does not use. */
     private boolean hasObjects() {
         return hasWrittenObjects || interpretation.current().get().isEmpty() || !interpretation.followed().isEmpty()
                 || traces.all().stream().flatMap(trace -> trace.newest(span).stream()).anyMatch(newest -> filter.objectKind(newest.read()).isPresent());

@@ -9,6 +9,7 @@ import io.tenon.api.cluster.Reconfiguration;
 import io.tenon.api.comparison.MemberComparison;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.api.contract.Contracts;
 import io.tenon.api.loop.LoopHandle;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.loop.LoopRole;
@@ -82,10 +83,10 @@ public final class PriorityComponent implements PriorityLoop.Node {
     public PriorityComponent(BundleContext bundles, @Reference NodeConfig config, @Reference PeerSlots slots, @Reference(target = Slot.TARGET) StatusBoard board,
                              @Reference(target = Slot.TARGET) LocalHealth health, @Reference(target = Slot.TARGET) Cluster cluster,
                              @Reference(target = Slot.TARGET) EngineSwaps swaps, @Reference(target = Slot.TARGET) LoopHost loops,
-                             @Reference(target = Slot.TARGET) MemberComparison comparison) {
+                             @Reference(target = Slot.TARGET) Contracts contracts) {
         this.swaps = swaps;
         this.loops = loops;
-        this.comparison = comparison;
+        comparison = contracts.slot(MemberComparison.class);
         mayCompare = config.flags().containsKey(COMPARE_INTERVAL) && config.duration(COMPARE_INTERVAL).isPositive();
         takeoverFile = new TakeoverFile(config.dataDirectory().resolve("member").resolve("tenon").resolve("TAKEOVERS"));
         this.board = board;

@@ -6,6 +6,7 @@ import io.tenon.api.comparison.ComparedMember;
 import io.tenon.api.comparison.ComparedMember.Difference;
 import io.tenon.api.comparison.ComparisonResult;
 import io.tenon.api.comparison.MemberComparison;
+import io.tenon.api.contract.Contracts;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
@@ -55,12 +56,12 @@ public final class CompareCommand extends Command {
     private final PeerCalls peers;
 
     @Activate
-    public CompareCommand(@Reference(target = Slot.TARGET) MemberComparison comparison, @Reference(target = Slot.TARGET) KeyValues keys,
+    public CompareCommand(@Reference(target = Slot.TARGET) Contracts contracts, @Reference(target = Slot.TARGET) KeyValues keys,
                           @Reference(target = Slot.TARGET) PeerCalls peers) {
         super(HELP, NOW, ALL_KEYS, NO_KEYS);
         this.keys = keys;
         this.peers = peers;
-        this.comparison = comparison;
+        comparison = contracts.slot(MemberComparison.class);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.tenon.shell.command;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Slot;
+import io.tenon.api.contract.Contracts;
 import io.tenon.api.history.DeletedGroup;
 import io.tenon.api.history.DeletedGroup.Burst;
 import io.tenon.api.history.DeletedGroup.Undone;
@@ -52,9 +53,9 @@ public final class DeletedCommand extends Command {
     private final KeyRecovery recovery;
 
     @Activate
-    public DeletedCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
+    public DeletedCommand(@Reference(target = Slot.TARGET) Contracts contracts) {
         super(HELP, ALL);
-        this.recovery = recovery;
+        recovery = contracts.slot(KeyRecovery.class);
     }
 
     @Override

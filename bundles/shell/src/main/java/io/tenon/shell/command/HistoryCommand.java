@@ -1,6 +1,7 @@
 package io.tenon.shell.command;
 
 import io.tenon.api.Slot;
+import io.tenon.api.contract.Contracts;
 import io.tenon.api.history.ChangeAuthors;
 import io.tenon.api.history.ChangeAuthors.Author;
 import io.tenon.api.history.DecodedValue;
@@ -48,9 +49,9 @@ public final class HistoryCommand extends Command {
     private final KeyRecovery recovery;
 
     @Activate
-    public HistoryCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
+    public HistoryCommand(@Reference(target = Slot.TARGET) Contracts contracts) {
         super(HELP, DIFF, LIMIT, YAML, REVISION, BACKUP);
-        this.recovery = recovery;
+        recovery = contracts.slot(KeyRecovery.class);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.tenon.shell.command;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Slot;
+import io.tenon.api.contract.Contracts;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.history.PurgeResult;
@@ -35,9 +36,9 @@ public final class PurgeCommand extends Command {
     private final EngineSwaps swaps;
 
     @Activate
-    public PurgeCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery, @Reference(target = Slot.TARGET) EngineSwaps swaps) {
+    public PurgeCommand(@Reference(target = Slot.TARGET) Contracts contracts, @Reference(target = Slot.TARGET) EngineSwaps swaps) {
         super(HELP, PREFIX, DELETION, RestoreRun.YES);
-        this.recovery = recovery;
+        recovery = contracts.slot(KeyRecovery.class);
         this.swaps = swaps;
     }
 

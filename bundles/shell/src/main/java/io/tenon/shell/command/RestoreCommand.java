@@ -2,6 +2,7 @@ package io.tenon.shell.command;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Slot;
+import io.tenon.api.contract.Contracts;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.commands.KeyPattern;
@@ -42,9 +43,9 @@ public final class RestoreCommand extends Command {
     private final KeyRecovery recovery;
 
     @Activate
-    public RestoreCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
+    public RestoreCommand(@Reference(target = Slot.TARGET) Contracts contracts) {
         super(HELP, RestoreRun.options(AT, REVISION, FROM, NAMESPACE));
-        this.recovery = recovery;
+        recovery = contracts.slot(KeyRecovery.class);
     }
 
     /** How {@code deleted} prints the keys of a namespace. As a prefix it means {@value #NAMESPACE}. */

@@ -6,6 +6,7 @@ import io.tenon.api.ReplyFuture;
 import io.tenon.api.Slot;
 import io.tenon.api.StatusCode;
 import io.tenon.api.auth.NodeOwner;
+import io.tenon.api.contract.Contracts;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyValues;
@@ -67,13 +68,13 @@ public final class StorageCommand extends Command {
     @Activate
     public StorageCommand(BundleContext bundles, @Reference(target = Slot.TARGET) StatusBoard board, @Reference(target = Slot.TARGET) KeyValues keys,
                           @Reference(target = Slot.TARGET) KeyHistory history, @Reference(target = Slot.TARGET) EngineSwaps swaps,
-                          @Reference(target = Slot.TARGET) StoreChecks checks, @Reference(target = Slot.TARGET) KeyRecovery recovery) {
+                          @Reference(target = Slot.TARGET) StoreChecks checks, @Reference(target = Slot.TARGET) Contracts contracts) {
         super(HELP);
         this.board = board;
         this.keys = keys;
         this.history = history;
         this.swaps = swaps;
-        this.recovery = recovery;
+        recovery = contracts.slot(KeyRecovery.class);
         swapSubcommand = new SwapSubcommand(swaps, CommandRegistry.of(bundles));
         verifySubcommand = new VerifySubcommand(checks);
     }

@@ -1,6 +1,7 @@
 package io.tenon.shell.command;
 
 import io.tenon.api.Slot;
+import io.tenon.api.contract.Contracts;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.RestoreRequest;
 import java.util.Optional;
@@ -22,9 +23,9 @@ public final class UndeleteCommand extends Command {
     private final KeyRecovery recovery;
 
     @Activate
-    public UndeleteCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
+    public UndeleteCommand(@Reference(target = Slot.TARGET) Contracts contracts) {
         super(HELP, RestoreRun.options());
-        this.recovery = recovery;
+        recovery = contracts.slot(KeyRecovery.class);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.tenon.shell.command;
 
 import io.tenon.api.Slot;
+import io.tenon.api.contract.Contracts;
 import io.tenon.api.history.DeletedGroup;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.UndoRequest;
@@ -49,9 +50,9 @@ public final class UndoCommand extends Command {
     private final KeyRecovery recovery;
 
     @Activate
-    public UndoCommand(@Reference(target = Slot.TARGET) KeyRecovery recovery) {
+    public UndoCommand(@Reference(target = Slot.TARGET) Contracts contracts) {
         super(HELP, RestoreRun.undoOptions(SINCE, UNTIL, REVISIONS, NAMESPACE, KIND, RELEASE, PREFIX, BY, RestoreRun.DELETE_CREATED));
-        this.recovery = recovery;
+        recovery = contracts.slot(KeyRecovery.class);
     }
 
     @Override

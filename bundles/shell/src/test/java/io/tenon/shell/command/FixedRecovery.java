@@ -1,6 +1,7 @@
 package io.tenon.shell.command;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.contract.Contracts;
 import io.tenon.api.history.ChangeAuthors;
 import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.DeletedGroup;
@@ -21,8 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Has these deletions and versions, and restores one key at each call. */
-record FixedRecovery(List<DeletedGroup> deleted, List<KeyVersion> stored, Optional<String> awaitDeletions) implements KeyRecovery {
+/** Has these deletions and versions, and restores one key at each call. It is its own slot. */
+record FixedRecovery(List<DeletedGroup> deleted, List<KeyVersion> stored, Optional<String> awaitDeletions) implements KeyRecovery, Contracts {
 
     FixedRecovery(List<DeletedGroup> deleted, List<KeyVersion> stored) {
         this(deleted, stored, Optional.empty());
@@ -30,6 +31,21 @@ record FixedRecovery(List<DeletedGroup> deleted, List<KeyVersion> stored, Option
 
     FixedRecovery(List<DeletedGroup> deleted) {
         this(deleted, List.of());
+    }
+
+    @Override
+    public <T> T slot(Class<T> contract) {
+        return contract.cast(this);
+    }
+
+    @Override
+    public boolean isProvided(Class<?> contract) {
+        return true;
+    }
+
+    @Override
+    public boolean awaitProvider(Class<?> contract) {
+        return true;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.tenon.api.contract;
 
-import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -26,11 +25,6 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface Contracts {
-    /**
-     * The contracts of bundles whose slot is also a service with the property {@link io.tenon.api.Slot#PROPERTY}, even on a node without a provider.
-     * Released bundles refer to these services. A new contract does not need to be in this list: its callers use {@link #slot}.
-     */
-    List<String> REGISTERED = List.of("io.tenon.api.command.OperatorCommands", "io.tenon.api.comparison.MemberComparison", "io.tenon.api.history.KeyRecovery");
 
     /**
      * Returns the slot of a contract, which stays valid while providers come and go. Call it once, in the constructor of a component: the first call for a

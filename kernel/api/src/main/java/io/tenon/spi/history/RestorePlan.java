@@ -1,8 +1,6 @@
 package io.tenon.spi.history;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.Refusal;
-import io.tenon.api.StatusCode;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.time.Duration;
@@ -80,13 +78,13 @@ public record RestorePlan(List<Stage> stages, List<RestoreItem> kept, List<Resto
         }
 
         /**
-         * Deletes a key. A bundle {@code history} that does not know {@link Role#REMOVED} asks for the value, and so gets a refusal.
+         * Deletes a key. The write has the role {@link Role#REMOVED}, and no value.
          *
          * @param item is an {@code OVERWRITE}; the write has it with the detail {@code DELETION}
          */
         public static Write deletion(RestoreItem item, long seenRevision) {
             return new Write(new RestoreItem(item.key(), item.kind(), item.outcome(), item.reason(), RestoreItem.Detail.DELETION), () -> {
-                throw Refusal.of(StatusCode.FAILED_PRECONDITION, "this restore deletes a key, which needs a newer bundle history").asException();
+                throw new IllegalStateException("a deletion has no value");
             }, seenRevision, Optional.empty(), Role.REMOVED);
         }
 

@@ -118,7 +118,6 @@ public final class Kernel {
         filters = registerClientCalls(trialVersions);
         register(bundles, Replacements.class, (Replacements) trialVersions::isBeingReplaced);
         register(bundles, Contracts.class, proxies);
-        proxies.register();
         register(bundles, StatusBoard.class, status);
         // The copy of a sole voter elects itself, and must not write to the backup of its original.
         register(bundles, ChangeFeed.class, new ChangeFeedService(() -> status.parts().filter(_ -> !peerAddresses.isIsolated())));

@@ -6,7 +6,6 @@ import static io.tenon.api.deploy.PlannedBundle.RunState.STOPPED;
 
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.CorruptionChecks;
-import io.tenon.api.contract.Contracts;
 import io.tenon.api.deploy.BundleName;
 import io.tenon.api.deploy.PlannedBundle.Importance;
 import io.tenon.api.deploy.PlannedBundle.RunState;
@@ -64,8 +63,6 @@ final class StateSelection {
         lookup = new Profiles.Lookup(in.installation().profiles(), names,
                 Set.copyOf(request.declared().values().stream().filter(BundleFlags::isOnDemand).map(BundleFlags::bundle).toList()), errors);
         jars.forEach((name, jar) -> jar.manifest().offers().forEach(offer -> providers.computeIfAbsent(offer, _ -> new ArrayList<>()).add(name)));
-        // The kernel offers these slots without a provider.
-        Contracts.REGISTERED.forEach(contract -> providers.remove(BundleManifest.SERVICE + contract));
     }
 
     Plan plan() {

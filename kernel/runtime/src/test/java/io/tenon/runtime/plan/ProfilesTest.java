@@ -98,25 +98,6 @@ class ProfilesTest {
                 + "door is missing: edge needs the service org.Door from it", text);
     }
 
-    /** The shell of later images also has commands for parts that older profiles do not name. */
-    @Test
-    void profilesOfOlderImagesNeedNoNewTools() throws IOException {
-        part("tenon-history-0.1.0.jar", Map.of("Provide-Capability", "osgi.service;objectClass:List<String>=\"io.tenon.api.history.KeyRecovery\""));
-        part("tenon-shell-0.1.0.jar", Map.of("Require-Capability",
-                "osgi.service;filter:=\"(objectClass=io.tenon.api.history.KeyRecovery)\";effective:=active"));
-        Set<String> chosen = chosen(NODE + "[old]\n@node\nshell", "old");
-        assertTrue(chosen.contains("shell") && !chosen.contains("history"), chosen.toString());
-    }
-
-    @Test
-    void consoleNeedsNoShellInItsProfile() throws IOException {
-        part("tenon-shell-0.1.0.jar", Map.of("Provide-Capability", "osgi.service;objectClass:List<String>=\"io.tenon.api.command.OperatorCommands\""));
-        part("tenon-console-0.1.0.jar", Map.of("Require-Capability",
-                "osgi.service;filter:=\"(objectClass=io.tenon.api.command.OperatorCommands)\";effective:=active"));
-        Set<String> chosen = chosen(NODE + "[mine]\n@node\nconsole", "mine");
-        assertTrue(chosen.contains("console") && !chosen.contains("shell"), chosen.toString());
-    }
-
     @Test
     void requiredLibrariesAreAdded() throws IOException {
         part("tenon-lib-one-0.1.0.jar", Map.of("Export-Package", "org.one", "Import-Package", "org.two"));

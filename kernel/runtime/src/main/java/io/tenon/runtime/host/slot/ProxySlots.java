@@ -2,7 +2,6 @@ package io.tenon.runtime.host.slot;
 
 import io.tenon.api.Slot;
 import io.tenon.api.contract.Contracts;
-import java.util.Hashtable;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,9 +10,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleReference;
 import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
-import org.osgi.framework.ServiceFactory;
 import org.osgi.framework.ServiceReference;
-import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.namespace.PackageNamespace;
 import org.osgi.framework.wiring.BundleCapability;
 import org.osgi.framework.wiring.BundleWiring;
@@ -33,32 +30,6 @@ public final class ProxySlots implements Contracts {
     public ProxySlots(BundleContext bundles, Set<Class<?>> handWritten) {
         this.bundles = bundles;
         this.handWritten = handWritten;
-    }
-
-    /**
-     * Registers the slots of {@link Contracts#REGISTERED}. A proxy is made when a bundle asks for it, because the first one takes milliseconds. The services
-     * belong to {@code kernel/api}: the framework would hide those of the runtime from callers, because the runtime does not import their packages.
-     */
-    public void register() {
-        BundleContext api = bundles.getBundle().adapt(BundleWiring.class).getRequiredWires(PackageNamespace.PACKAGE_NAMESPACE).stream()
-                .filter(wire -> isOf(Contracts.class, wire.getCapability())).findFirst().orElseThrow().getProvider().getBundle().getBundleContext();
-        for (String name : REGISTERED) {
-            api.registerService(name, new ServiceFactory<Object>() {
-                @Override
-                public Object getService(Bundle caller, ServiceRegistration<Object> registration) {
-                    try {
-                        return slot(Contracts.class.getClassLoader().loadClass(name));
-                    } catch (ClassNotFoundException missing) {
-                        throw new IllegalStateException("kernel/api lacks the contract " + name, missing);
-                    }
-                }
-
-                @Override
-                public void ungetService(Bundle caller, ServiceRegistration<Object> registration, Object proxy) {
-                    // A proxy has nothing to release.
-                }
-            }, new Hashtable<>(Map.of(Slot.PROPERTY, true)));
-        }
     }
 
     @Override

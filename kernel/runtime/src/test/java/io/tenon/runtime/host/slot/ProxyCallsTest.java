@@ -14,7 +14,6 @@ import io.tenon.api.command.OperatorCommands;
 import io.tenon.api.comparison.ComparisonResult;
 import io.tenon.api.comparison.MemberComparison;
 import io.tenon.api.contract.Contract;
-import io.tenon.api.contract.Contracts;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.runtime.host.slot.ProxySlot.ProvidedService;
 import io.tenon.testkit.state.RecordedReply;
@@ -257,15 +256,13 @@ class ProxyCallsTest {
     }
 
     @Test
-    void unusableInterfaceIsRefusedWithItsMethod() throws ClassNotFoundException {
+    void unusableInterfaceIsRefusedWithItsMethod() {
         Map.of(PrivateTypeInResult.class, ".all uses " + Private.class.getName(), ReplyAndResult.class, ".count must", NoEmptyValue.class, ".name must",
                 String.class, "is not a public interface").forEach((contract, problem) -> {
             var refused = assertThrows(IllegalArgumentException.class, () -> ProxyCalls.check(contract, type -> type != Private.class));
             assertTrue(refused.getMessage().contains(problem), refused::getMessage);
         });
-        for (String name : Contracts.REGISTERED) {
-            ProxyCalls.check(Class.forName(name), _ -> true);
-        }
+        List.of(OperatorCommands.class, MemberComparison.class, KeyRecovery.class).forEach(contract -> ProxyCalls.check(contract, _ -> true));
     }
 
     @Test
