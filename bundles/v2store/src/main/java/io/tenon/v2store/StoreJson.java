@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.v2.V2Node;
 import java.io.IOException;
@@ -90,8 +91,9 @@ final class StoreJson {
         reader.setNestingLimit(MAX_DEPTH);
         try {
             JsonObject store = object(JsonParser.parseReader(reader));
-            // Refuses any further text.
-            reader.peek();
+            if (reader.peek() != JsonToken.END_DOCUMENT) {
+                throw new IOException("text follows the object");
+            }
             return store;
         } catch (IOException | JsonParseException malformed) {
             throw new IllegalArgumentException("the v2 store is malformed JSON, or is nested too deeply", malformed);
