@@ -42,6 +42,7 @@
       <groupId>io.tenon</groupId>
       <artifactId>tenon-lib-json</artifactId>
     </dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline-reader</artifactId>

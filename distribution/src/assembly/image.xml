@@ -157,6 +157,7 @@
         <include>com.google.protobuf:protobuf-java</include>
         <include>com.google.guava:guava</include>
         <include>com.google.guava:failureaccess</include>
+        <include>info.picocli:picocli</include>
         <include>org.eclipse.jetty:jetty-*</include>
         <include>org.apache.felix:org.apache.felix.scr</include>
         <include>org.osgi:org.osgi.util.promise</include>

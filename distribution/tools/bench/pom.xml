@@ -95,7 +95,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/image/lib/bench</outputDirectory>
               <!-- The rest is in the image already. -->
-              <includeArtifactIds>tenon-servers,picocli,HdrHistogram,gson</includeArtifactIds>
+              <includeArtifactIds>tenon-servers,HdrHistogram,gson</includeArtifactIds>
               <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>

@@ -4,15 +4,22 @@ import io.tenon.api.text.Durations;
 import io.tenon.rollout.record.ClusterChoices;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 
 /**
  * The words after {@code rollout}.
@@ -26,7 +33,6 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
     static final String MEMBER = "--member";
     static final String WITHOUT = "--without";
     static final String OBSERVE = "--observe";
-    static final Set<String> SWITCHES = Set.of(JSON, YES, ALL);
     static final Set<String> WITH_VALUE = Set.of(MEMBER, WITHOUT, OBSERVE);
     private static final Duration MIN_OBSERVATION = Duration.ofSeconds(1);
     private static final Duration MAX_OBSERVATION = Duration.ofHours(1);
@@ -56,55 +62,47 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
 
     /** @throws IllegalArgumentException the words fit no form */
     static RolloutArguments parse(List<String> words) {
-        List<String> operands = new ArrayList<>();
-        Map<String, List<String>> options = new TreeMap<>();
-        for (Iterator<String> rest = words.iterator(); rest.hasNext();) {
-            String word = rest.next();
-            String name = word.split("=", 2)[0];
-            if (SWITCHES.contains(word)) {
-                options.put(word, List.of());
-            } else if (!WITH_VALUE.contains(name)) {
-                operands.add(word);
-            } else {
-                String value = !name.equals(word) ? word.substring(name.length() + 1) : rest.hasNext() ? rest.next() : "";
-                if (value.isEmpty() || value.startsWith("--")) {
-                    throw new IllegalArgumentException(name + " needs a value");
-                }
-                options.computeIfAbsent(name, _ -> new ArrayList<>()).add(value);
-            }
+        List<String> rest = new ArrayList<>(words);
+        OptionalInt place = IntStream.range(0, words.size())
+                .filter(at -> !words.get(at).startsWith("-") && (at == 0 || !WITH_VALUE.contains(words.get(at - 1)))).findFirst();
+        String first = place.isPresent() ? rest.remove(place.getAsInt()) : Form.STATUS.word();
+        Form form = Form.of(first).orElseThrow(() -> unknown(first));
+        CommandSpec spec = CommandSpec.create();
+        form.options().forEach(name -> spec.addOption(OptionSpec.builder(name).arity(WITH_VALUE.contains(name) ? "1" : "0")
+                .type(name.equals(WITHOUT) ? String[].class : WITH_VALUE.contains(name) ? String.class : boolean.class).build()));
+        switch (form) {
+            case STATUS, HISTORY, EXPORT, WAIT, CANCEL, UNDO -> { }
+            case STORAGE, APPLY -> spec.addPositional(PositionalParamSpec.builder().index("0").type(String.class).build());
+            case SET, START, STOP, DEPLOY, RESET -> spec.addPositional(PositionalParamSpec.builder().index("0..*").type(String[].class).build());
         }
-        String first = operands.isEmpty() ? Form.STATUS.word() : operands.removeFirst();
-        var arguments = new RolloutArguments(Form.of(first).orElseThrow(() -> unknown(first)), operands, options);
-        arguments.check();
-        return arguments;
+        // A flag may be named with its hyphens, and its value may begin with "@". No word ends the options, so "--yes" and "--member" are never operands.
+        spec.parser().unmatchedOptionsArePositionalParams(form == Form.SET || form == Form.RESET).expandAtFiles(false).endOfOptionsDelimiter("\0")
+                .unmatchedArgumentsAllowed(true);
+        try {
+            ParseResult parsed = new CommandLine(spec).parseArgs(rest.toArray(String[]::new));
+            if (!parsed.unmatched().isEmpty()) {
+                throw unknown(parsed.unmatched().getFirst());
+            } else if (parsed.matchedPositionals().isEmpty() && !spec.positionalParameters().isEmpty()) {
+                throw new IllegalArgumentException(form.word() + " what?");
+            }
+            Map<String, List<String>> options = new TreeMap<>();
+            for (OptionSpec option : parsed.matchedOptions()) {
+                List<String> values = option.arity().max() == 0 ? List.of() : option.originalStringValues();
+                // An empty member would mean all members, and a flag in the place of a value may have a secret.
+                if (values.stream().anyMatch(value -> value.isEmpty() || value.startsWith("--"))) {
+                    throw new IllegalArgumentException(option.longestName() + " needs a value");
+                }
+                options.put(option.longestName(), values);
+            }
+            return new RolloutArguments(form, spec.positionalParameters().stream().flatMap(all -> all.originalStringValues().stream()).toList(), options);
+        } catch (ParameterException wrong) {
+            throw new IllegalArgumentException(wrong.getMessage().replace(" (PARAM)", ""), wrong);
+        }
     }
 
     /** The part after an equals sign may be a secret. */
     private static IllegalArgumentException unknown(String word) {
         return new IllegalArgumentException("does not know " + word.split("=", 2)[0]);
-    }
-
-    private void check() {
-        options.forEach((option, values) -> {
-            if (!form.options().contains(option)) {
-                throw new IllegalArgumentException(form.word() + " does not take " + option);
-            } else if (values.size() > 1 && !option.equals(WITHOUT)) {
-                throw new IllegalArgumentException(option + " is given twice");
-            }
-        });
-        int maxOperands = switch (form) {
-            case STATUS, HISTORY, EXPORT, WAIT, CANCEL, UNDO -> 0;
-            case STORAGE, APPLY -> 1;
-            case SET, START, STOP, DEPLOY, RESET -> Integer.MAX_VALUE;
-        };
-        for (int at = 0; at < operands.size(); at++) {
-            if (at >= maxOperands || (operands.get(at).startsWith("-") && form != Form.SET && form != Form.RESET)) {
-                throw unknown(operands.get(at));
-            }
-        }
-        if (maxOperands > 0 && operands.isEmpty()) {
-            throw new IllegalArgumentException(form.word() + " what?");
-        }
     }
 
     boolean has(String option) {

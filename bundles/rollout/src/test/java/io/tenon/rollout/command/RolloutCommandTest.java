@@ -248,10 +248,14 @@ class RolloutCommandTest {
             start api-v2 --member m9        | there is no member m9; the members are m1, m2, m3
             start api-v2 --without m1,m9    | there is no member m9
             start api-v2 --observe 0        | --observe takes a duration from 1s to 1h
-            start api-v2 --member --yes     | --member needs a value
+            start api-v2 --member --yes     | Expected parameter for option '--member'
+            start api-v2 --member=          | --member needs a value
+            start api-v2 --yes=false        | option '--yes' should be specified without
+            start @pom.xml                  | there is no bundle @pom.xml
+            storage bolt rocksdb            | does not know rocksdb
             start api-v2 --force            | does not know --force
             start                           | start what?
-            undo --member m1                | undo does not take --member
+            undo --member m1                | does not know --member
             undo 3                          | does not know 3
             undo                            | the history has no rollout to undo
             set log-level                   | set takes words of the form FLAG=VALUE
@@ -268,7 +272,8 @@ class RolloutCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"set discovery-password=hunter2", "set --discovery-password hunter2 --yes", "set discovery-pasword=hunter2",
         "set log-level=info discovery-password hunter2", "discovery-password=hunter2", "sett discovery-password hunter2",
-        "set tenon-backup-url=s3://key:hunter2@bucket", "reset discovery-password=hunter2", "set 'discovery-password=hunter2'"})
+        "set tenon-backup-url=s3://key:hunter2@bucket", "reset discovery-password=hunter2", "set 'discovery-password=hunter2'",
+        "set log-level=info --member --discovery-password=hunter2", "start api-v2 --discovery-password=hunter2"})
     void secretIsNeitherSentNorQuotedNorAudited(String line) {
         assertFalse(failure(line).contains("hunter2"), () -> failure(line));
         assertEquals(List.of(), cluster.planned);

@@ -9,10 +9,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
 
 /**
  * {@code bin/tenon console}: has the bundle {@code console} open a port, for as long as this process is connected to the node's socket. When the node or that
@@ -46,35 +47,13 @@ public final class ConsoleClient {
     record Options(NodeSelector node, String mode, int port) {
 
         static Options of(List<String> arguments, Map<String, String> environment) throws UsageException {
-            List<String> words = new ArrayList<>(arguments);
-            if (words.contains("--help") || words.contains("-h")) {
-                throw new UsageException(USAGE.stripTrailing(), 0);
+            ParseResult parsed = ShellArguments.parse("tenon console", USAGE, arguments, OptionSpec.builder("--read-only").arity("0").build(),
+                    OptionSpec.builder("--port").type(int.class).paramLabel("PORT").build());
+            int port = parsed.matchedOptionValue("--port", 0);
+            if (port < 0 || port > LARGEST_PORT) {
+                throw new UsageException("tenon console: --port takes a number up to " + LARGEST_PORT + ", not " + port, 2);
             }
-            String mode = words.remove("--read-only") ? "READ_ONLY" : "READ_WRITE";
-            int port = takePort(words);
-            try {
-                ShellArguments rest = ShellArguments.of(words, environment);
-                if (rest.commands().isEmpty() && rest.afterFailure() == ShellArguments.AfterFailure.CONTINUE) {
-                    return new Options(rest.nodeSelector(), mode, port);
-                }
-            } catch (UsageException wrong) {
-                throw new UsageException(wrong.getMessage().replace("tenon shell", "tenon console").replace(": give a command with -c", ""), 2);
-            }
-            throw new UsageException("tenon console: unknown option " + (words.contains("-e") ? "-e" : "-c") + "; --help lists all options", 2);
-        }
-
-        private static int takePort(List<String> words) throws UsageException {
-            for (int at = 0; at < words.size(); at++) {
-                if (words.get(at).matches("--port(=.*)?")) {
-                    String word = words.remove(at);
-                    String value = word.contains("=") ? word.substring(word.indexOf('=') + 1) : at < words.size() ? words.remove(at) : "";
-                    if (!value.matches("[0-9]{1,5}") || Integer.parseInt(value) > LARGEST_PORT) {
-                        throw new UsageException("tenon console: --port takes a number up to " + LARGEST_PORT + ", not \"" + value + "\"", 2);
-                    }
-                    return Integer.parseInt(value);
-                }
-            }
-            return 0;
+            return new Options(ShellArguments.selected(parsed, environment), parsed.hasMatchedOption("--read-only") ? "READ_ONLY" : "READ_WRITE", port);
         }
     }
 

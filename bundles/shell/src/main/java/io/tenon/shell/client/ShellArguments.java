@@ -1,11 +1,17 @@
 package io.tenon.shell.client;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 
 /**
  * The parsed command line.
@@ -46,10 +52,10 @@ record ShellArguments(NodeSelector nodeSelector, List<String> commands, AfterFai
               tenon shell --data-dir m1.etcd -c 'members --json'   for programs
               tenon shell -c help                                  every command, with an example of each
             """.formatted(WHERE);
-    private static final String DATA_DIR = "data-dir";
-    private static final String NAME = "name";
-    private static final String SOCKET = "socket";
-    private static final String CONFIG_FILE = "config-file";
+    private static final String DATA_DIR = "--data-dir";
+    private static final String NAME = "--name";
+    private static final String SOCKET = "--socket";
+    private static final String CONFIG_FILE = "--config-file";
 
     /** What a script does when a command has failed. */
     enum AfterFailure { CONTINUE, EXIT }
@@ -91,49 +97,40 @@ record ShellArguments(NodeSelector nodeSelector, List<String> commands, AfterFai
 
     /** @param environment the source of defaults, as for {@code bin/tenon} */
     static ShellArguments of(List<String> arguments, Map<String, String> environment) throws UsageException {
-        List<String> words = new ArrayList<>(arguments);
-        List<String> commands = new ArrayList<>();
-        Map<String, String> where = new HashMap<>();
-        AfterFailure afterFailure = AfterFailure.CONTINUE;
-        while (!words.isEmpty()) {
-            String word = words.removeFirst();
-            int equals = word.startsWith("--") ? word.indexOf('=') : -1;
-            String option = (equals < 0 ? word : word.substring(0, equals)).replaceFirst("^--?", "");
-            if (!word.startsWith("-")) {
-                throw new UsageException("tenon shell: unexpected argument \"" + word + "\": give a command with -c; --help tells more", 2);
-            }
-            if (List.of("h", "help").contains(option)) {
-                throw new UsageException(USAGE.stripTrailing(), 0);
-            }
-            if (word.equals("-e")) {
-                afterFailure = AfterFailure.EXIT;
-                continue;
-            }
-            if (!List.of("c", DATA_DIR, NAME, SOCKET, CONFIG_FILE).contains(option)) {
-                throw new UsageException("tenon shell: unknown option " + word + "; --help lists all options", 2);
-            }
-            if (equals < 0 && words.isEmpty()) {
-                throw new UsageException("tenon shell: " + word + " needs a value; --help tells more", 2);
-            }
-            String value = equals < 0 ? words.removeFirst() : word.substring(equals + 1);
-            if (option.equals("c")) {
-                commands.add(value);
-            } else {
-                where.put(option, value);
-            }
+        ParseResult parsed = parse("tenon shell", USAGE, arguments, OptionSpec.builder("-c").type(String[].class).paramLabel("COMMAND").build(),
+                OptionSpec.builder("-e").arity("0").build(), PositionalParamSpec.builder().type(String[].class).build());
+        if (parsed.hasMatchedPositional(0)) {
+            throw new UsageException("tenon shell: give a command with -c; --help tells more", 2);
         }
-        return new ShellArguments(where.isEmpty() ? byVariables(environment) : selected(where), commands, afterFailure);
+        return new ShellArguments(selected(parsed, environment), List.of(parsed.matchedOptionValue("-c", new String[0])),
+                parsed.hasMatchedOption("-e") ? AfterFailure.EXIT : AfterFailure.CONTINUE);
+    }
+
+    /** Reads the options of {@link #WHERE}, which may have one hyphen as the node's flags may, and those of one program. */
+    static ParseResult parse(String program, String usage, List<String> arguments, ArgSpec... own) throws UsageException {
+        CommandSpec spec = CommandSpec.create().addOption(OptionSpec.builder("-h", "-help", "--help").usageHelp(true).build());
+        Map.of(DATA_DIR, "DIR", NAME, "NAME", SOCKET, "PATH", CONFIG_FILE, "FILE")
+                .forEach((name, label) -> spec.addOption(OptionSpec.builder(name, name.substring(1)).type(String.class).paramLabel(label).build()));
+        List.of(own).forEach(spec::add);
+        spec.parser().expandAtFiles(false).posixClusteredShortOptionsAllowed(false).overwrittenOptionsAllowed(true);
+        try {
+            ParseResult parsed = new CommandLine(spec).parseArgs(arguments.toArray(String[]::new));
+            if (parsed.isUsageHelpRequested()) {
+                throw new UsageException(usage.stripTrailing(), 0);
+            }
+            return parsed;
+        } catch (ParameterException wrong) {
+            throw new UsageException(program + ": " + wrong.getMessage() + "; --help tells more", 2);
+        }
     }
 
     /** A node's own command line may be repeated here, with its name beside its data directory. */
-    private static NodeSelector selected(Map<String, String> options) {
-        if (options.containsKey(SOCKET)) {
-            return new NodeSelector.Socket(Path.of(options.get(SOCKET)));
-        }
-        if (options.containsKey(CONFIG_FILE)) {
-            return new NodeSelector.ConfigFile(Path.of(options.get(CONFIG_FILE)));
-        }
-        return NodeSelector.Socket.in(options.getOrDefault(DATA_DIR, options.get(NAME) + ".etcd"));
+    static NodeSelector selected(ParseResult parsed, Map<String, String> environment) {
+        Function<String, Optional<String>> given = option -> Optional.ofNullable(parsed.matchedOptionValue(option, null));
+        return given.apply(SOCKET).<NodeSelector>map(path -> new NodeSelector.Socket(Path.of(path)))
+                .or(() -> given.apply(CONFIG_FILE).map(file -> new NodeSelector.ConfigFile(Path.of(file))))
+                .or(() -> given.apply(DATA_DIR).or(() -> given.apply(NAME).map(name -> name + ".etcd")).map(NodeSelector.Socket::in))
+                .orElseGet(() -> byVariables(environment));
     }
 
     /** Beside a configuration file, a node ignores the other variables. */

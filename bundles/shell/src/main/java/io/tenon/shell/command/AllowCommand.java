@@ -56,7 +56,7 @@ public final class AllowCommand extends Command {
             if (!what.get().equals(DELETES)) {
                 throw arguments.complaint("does not know " + what.get());
             }
-            time = Optional.of(time(arguments, arguments.phrase()));
+            time = Optional.of(time(arguments, String.join(" ", arguments.rest())));
         }
         arguments.end();
         if (contracts.awaitProvider(DeleteLimit.class)) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -36,7 +37,7 @@ public final class ChoicesCommand extends Command {
 
     @Activate
     public ChoicesCommand(BundleContext bundles, @Reference BundleActions actions) {
-        super(HELP);
+        super(HELP, ALL);
         this.bundles = new BundleArgument(bundles);
         this.actions = actions;
         commands = CommandRegistry.of(bundles);
@@ -56,10 +57,13 @@ public final class ChoicesCommand extends Command {
 
     @Override
     protected String run(CommandArguments arguments) throws BundleException, InterruptedException {
-        if (!arguments.flag(RESET)) {
+        Optional<String> form = arguments.next();
+        if (form.isEmpty()) {
             Table table = Table.of("name", "choice", "note");
             actions.choices().kept().forEach(kept -> table.row(Cell.of(kept.name()), Cell.of(kept.choice()), Cell.of(kept.note())));
             return arguments.end().answer(new Report().table("choices", table, "no choices are kept"));
+        } else if (!form.get().equals(RESET)) {
+            throw arguments.complaint("does not know " + form.get());
         }
         BundleActions.require(actions.choices().awaitChanges());
         List<String> names = arguments.flag(ALL) ? names() : List.of(name(arguments));

@@ -54,10 +54,10 @@ public abstract class Command implements Function {
         }
     }
 
-    /** @param options words that may follow the command's name, beside {@link #JSON} */
+    /** @param options as {@link CommandArguments.Syntax} has them */
     protected Command(Help help, String... options) {
         this.help = help;
-        this.options = Stream.concat(Stream.of(options), Stream.of(JSON)).toList();
+        this.options = List.of(options);
     }
 
     /** Without its scope. */
@@ -69,9 +69,13 @@ public abstract class Command implements Function {
         return help;
     }
 
+    final CommandArguments.Syntax syntax() {
+        return new CommandArguments.Syntax(name(), options);
+    }
+
     @Override
     public final Object execute(CommandSession session, List<Object> words) throws Exception {
-        return run(CommandArguments.of(name(), words, session));
+        return run(CommandArguments.of(syntax(), words, session));
     }
 
     /** @return what the operator reads; the message of an exception is the answer, too */
@@ -83,7 +87,7 @@ public abstract class Command implements Function {
      * @param before the complete words after the command's name
      */
     public List<String> candidates(List<String> before) {
-        return options;
+        return Stream.concat(options.stream().map(CommandArguments.Syntax::nameOf), Stream.of(JSON)).toList();
     }
 
     /** As {@link #candidates}, for a command that needs the beginning of the next word. */

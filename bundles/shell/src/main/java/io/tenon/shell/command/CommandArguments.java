@@ -10,15 +10,22 @@ import io.tenon.shell.text.TerminalText;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.StringJoiner;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.felix.service.command.CommandSession;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 
-/** The words after a command's name. Each method removes the words that it finds; {@link #end} refuses the rest. Used by one thread. */
+/** The options and operands that picocli has found after a command's name. Each method removes what it returns; {@link #end} refuses the rest. One thread. */
 public final class CommandArguments {
     private static final long MIB = 1L << 20;
     private static final long MOST_MIB = 1L << 30;
@@ -26,6 +33,7 @@ public final class CommandArguments {
     private static final String CLEAR_SCREEN = "\033[H\033[2J";
 
     private final String command;
+    private final Map<String, List<String>> options = new LinkedHashMap<>();
     private final List<String> left;
     private final boolean json;
     private final PrintStream console;
@@ -33,22 +41,55 @@ public final class CommandArguments {
     private final Optional<ClientCall> call;
     private final List<String> warnings = new ArrayList<>();
 
-    /** @param command its name, for complaints; without the scope if that is Tenon's */
-    CommandArguments(String command, List<?> words, PrintStream console) {
-        this(command, words, console, Optional.empty());
+    /**
+     * The options of a command, beside {@link Command#JSON}.
+     *
+     * @param command its name, for complaints; without the scope if that is Tenon's
+     * @param options each as a help shows it: {@code --yes} is a switch, {@code --limit N} takes one word, and {@code --at TIME...} takes several
+     */
+    record Syntax(String command, List<String> options) {
+
+        /** Unknown options become operands, because a command of another bundle reads its own. No word names a file of arguments or ends the options. */
+        private ParseResult parse(List<?> words) {
+            CommandSpec spec = CommandSpec.create().addOption(OptionSpec.builder(Command.JSON).arity("0").build());
+            for (String option : options) {
+                String arity = option.endsWith("...") ? "1..*" : option.contains(" ") ? "1" : "0";
+                spec.addOption(OptionSpec.builder(nameOf(option)).arity(arity).type(arity.equals("0") ? boolean.class : String[].class).build());
+            }
+            spec.parser().expandAtFiles(false).endOfOptionsDelimiter("\0").posixClusteredShortOptionsAllowed(false).unmatchedArgumentsAllowed(true);
+            return new CommandLine(spec).parseArgs(words.stream().map(String::valueOf).toArray(String[]::new));
+        }
+
+        static String nameOf(String option) {
+            return option.split(" ", 2)[0];
+        }
     }
 
-    private CommandArguments(String command, List<?> words, PrintStream console, Optional<CommandSession> session) {
+    CommandArguments(Syntax syntax, List<?> words, PrintStream console) {
+        this(syntax, words, console, Optional.empty());
+    }
+
+    private CommandArguments(Syntax syntax, List<?> words, PrintStream console, Optional<CommandSession> session) {
         this.session = session;
         call = variable(Command.CALL_VARIABLE, ClientCall.class);
-        this.command = command;
+        command = syntax.command();
         this.console = console;
-        left = new ArrayList<>(words.stream().map(String::valueOf).toList());
+        try {
+            ParseResult parsed = syntax.parse(words);
+            left = new ArrayList<>(parsed.unmatched());
+            for (OptionSpec option : parsed.matchedOptions()) {
+                if (options.put(option.longestName(), option.originalStringValues()) != null && option.arity().max() > 1) {
+                    throw complaint(option.longestName() + " is given twice");
+                }
+            }
+        } catch (ParameterException wrong) {
+            throw complaint(wrong.getMessage().replace(" (PARAM)", ""));
+        }
         json = flag(Command.JSON);
     }
 
-    static CommandArguments of(String command, List<?> words, CommandSession session) {
-        return new CommandArguments(command, words, session.getConsole(), Optional.of(session));
+    static CommandArguments of(Syntax syntax, List<?> words, CommandSession session) {
+        return new CommandArguments(syntax, words, session.getConsole(), Optional.of(session));
     }
 
     private <T> Optional<T> variable(String name, Class<T> type) {
@@ -113,29 +154,21 @@ public final class CommandArguments {
 
     /** Removes this option, and returns whether it was there. */
     boolean flag(String name) {
-        return left.remove(name);
+        return options.remove(name) != null;
     }
 
     /** Removes this option and its value, and returns the value. */
     Optional<String> option(String name) {
-        int at = left.indexOf(name);
-        if (at < 0) {
-            return Optional.empty();
+        List<String> values = options(name);
+        if (values.size() > 1) {
+            throw complaint(name + " is given twice");
         }
-        if (at + 1 == left.size()) {
-            throw complaint(name + " needs a value");
-        }
-        left.remove(at);
-        return Optional.of(left.remove(at));
+        return values.stream().findFirst();
     }
 
     /** Like {@link #option}, for one that may be repeated. */
     List<String> options(String name) {
-        List<String> values = new ArrayList<>();
-        for (Optional<String> value = option(name); value.isPresent(); value = option(name)) {
-            values.add(value.get());
-        }
-        return values;
+        return Objects.requireNonNullElse(options.remove(name), List.of());
     }
 
     /** Like {@link #option}, for a number of at least 1. */
@@ -185,30 +218,18 @@ public final class CommandArguments {
 
     /**
      * Like {@link #option}, for a value that may be several words, such as {@code 10 minutes ago}. Takes the longest run of words that is valid,
-     * or else one word.
+     * or else one word. The other words are operands.
      *
      * @param wordsToLeave how many words the command still needs after this option
      */
     Optional<String> phraseOption(String name, Predicate<String> isValid, int wordsToLeave) {
-        int at = left.indexOf(name);
-        int maxWords = Math.min(MAX_PHRASE_WORDS, Math.min(left.size() - at - 1, left.size() - 1 - wordsToLeave));
-        for (int words = maxWords; at >= 0 && words > 1; words--) {
-            String phrase = String.join(" ", left.subList(at + 1, at + 1 + words));
-            if (isValid.test(phrase)) {
-                left.subList(at, at + 1 + words).clear();
-                return Optional.of(phrase);
-            }
+        List<String> words = options(name);
+        int count = Math.min(MAX_PHRASE_WORDS, Math.min(words.size(), Math.max(1, words.size() + left.size() - wordsToLeave)));
+        while (count > 1 && !isValid.test(String.join(" ", words.subList(0, count)))) {
+            count--;
         }
-        return option(name);
-    }
-
-    /** Removes the words up to the next option, and returns them joined by spaces. */
-    String phrase() {
-        var words = new StringJoiner(" ");
-        for (Optional<String> word = next(); word.isPresent(); word = next()) {
-            words.add(word.get());
-        }
-        return words.toString();
+        left.addAll(words.subList(count, words.size()));
+        return words.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", words.subList(0, count)));
     }
 
     /** Removes and returns the next word, unless it is an option. */
@@ -216,18 +237,16 @@ public final class CommandArguments {
         return left.isEmpty() || left.getFirst().startsWith("-") ? Optional.empty() : Optional.of(left.removeFirst());
     }
 
-    /** Removes and returns all words, and fails if an option is among them. */
+    /** Removes and returns all operands, and fails if an option is left. */
     List<String> rest() {
-        List<String> words = new ArrayList<>();
-        for (Optional<String> word = next(); word.isPresent(); word = next()) {
-            words.add(word.get());
-        }
+        List<String> words = Stream.generate(this::next).takeWhile(Optional::isPresent).flatMap(Optional::stream).toList();
         end();
         return words;
     }
 
     /** Fails if an argument was not used. */
     CommandArguments end() {
+        left.addAll(options.keySet());
         if (!left.isEmpty()) {
             throw complaint("does not know " + String.join(" ", left));
         }

@@ -51,7 +51,7 @@ public final class ConfigCommand extends Command {
     @Activate
     public ConfigCommand(BundleContext bundles, @Reference NodeConfig config, @Reference(target = Slot.TARGET) LiveFlags live,
                          @Reference(target = Slot.TARGET) LogLevels log, @Reference(target = Slot.TARGET) BundleChoices choices) {
-        super(HELP);
+        super(HELP, ALL, KEEP);
         this.bundles = bundles;
         this.config = config;
         this.live = live;

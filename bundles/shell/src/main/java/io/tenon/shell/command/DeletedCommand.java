@@ -61,8 +61,7 @@ public final class DeletedCommand extends Command {
     @Override
     protected String run(CommandArguments arguments) throws InterruptedException {
         boolean all = arguments.flag(ALL);
-        String filter = Stream.generate(arguments::next).takeWhile(Optional::isPresent).flatMap(Optional::stream).collect(Collectors.joining(" "));
-        arguments.end();
+        String filter = String.join(" ", arguments.rest());
         View view = all ? View.ALL : filter.isEmpty() && !arguments.wantsJson() ? View.BURSTS : View.DELETIONS;
         return arguments.answer(report(recovery, filter, all || RANGE.matcher(filter).matches() ? Integer.MAX_VALUE : USUAL_LIMIT, view));
     }

@@ -54,14 +54,14 @@ public final class FelixCommands {
         this.deployments = deployments;
     }
 
-    private static CommandArguments parse(String command, CommandSession session, Object[] words) {
+    private static CommandArguments parse(String command, CommandSession session, Object[] words, String... switches) {
         // A script may pass the bundles themselves.
         List<?> plain = Stream.of(words).flatMap(word -> switch (word) {
             case Object[] several -> Stream.of(several);
             case Collection<?> several -> several.stream();
             case null, default -> Stream.of(word);
         }).map(word -> word instanceof Bundle bundle ? String.valueOf(bundle.getBundleId()) : String.valueOf(word)).toList();
-        CommandArguments arguments = CommandArguments.of("felix:" + command, plain, session);
+        CommandArguments arguments = CommandArguments.of(new CommandArguments.Syntax("felix:" + command, List.of(switches)), plain, session);
         if (arguments.wantsJson()) {
             throw arguments.complaint("does not know " + Command.JSON);
         }
@@ -97,7 +97,7 @@ public final class FelixCommands {
 
     @Descriptor("lb [-l|-s|-u] [BUNDLE]: lists the installed bundles, or those with this id, name or part of a name")
     public String lb(CommandSession session, Object[] words) throws Exception {
-        CommandArguments arguments = parse("lb", session, words);
+        CommandArguments arguments = parse("lb", session, words, "-l", "--location", "-s", "--symbolicname", "-u", "--updatelocation");
         boolean location = arguments.flag("-l") || arguments.flag("--location");
         boolean symbolicName = arguments.flag("-s") || arguments.flag("--symbolicname");
         boolean updateLocation = arguments.flag("-u") || arguments.flag("--updatelocation");
@@ -218,7 +218,7 @@ public final class FelixCommands {
 
     @Descriptor("felix:start BUNDLE|JAR...: starts bundles until the node's next start, and installs a jar first")
     public void start(CommandSession session, Object[] words) throws BundleException, IOException {
-        CommandArguments arguments = parse("start", session, words);
+        CommandArguments arguments = parse("start", session, words, "-t", "--transient", "-p", "--policy");
         // Every start is transient, and eager because of its self-check.
         List.of("-t", "--transient", "-p", "--policy").forEach(arguments::flag);
         for (String word : atLeastOne(arguments, "bundle", arguments.rest())) {
@@ -232,7 +232,7 @@ public final class FelixCommands {
 
     @Descriptor("felix:stop BUNDLE...: stops bundles until the node's next start")
     public void stop(CommandSession session, Object[] words) throws BundleException, InterruptedException {
-        CommandArguments arguments = parse("stop", session, words);
+        CommandArguments arguments = parse("stop", session, words, "-t", "--transient");
         List.of("-t", "--transient").forEach(arguments::flag);
         List<Bundle> targets = someBundles(arguments);
         for (Bundle bundle : targets) {
@@ -327,7 +327,7 @@ public final class FelixCommands {
 
     @Descriptor("bundlelevel BUNDLE | -s LEVEL BUNDLE... | -i LEVEL: shows or sets start levels; a level that would stop a bundle is refused")
     public String bundlelevel(CommandSession session, Object[] words) throws BundleException {
-        CommandArguments arguments = parse("bundlelevel", session, words);
+        CommandArguments arguments = parse("bundlelevel", session, words, "-i", "--setinitial", "-s", "--setlevel");
         boolean setsInitial = arguments.flag("-i") || arguments.flag("--setinitial");
         if (!setsInitial && !arguments.flag("-s") && !arguments.flag("--setlevel")) {
             return someBundles(arguments).stream().map(bundle -> bundle + " is level " + levelOf(bundle)).collect(Collectors.joining("\n"));

@@ -50,7 +50,7 @@ public final class HistoryCommand extends Command {
 
     @Activate
     public HistoryCommand(@Reference(target = Slot.TARGET) Contracts contracts) {
-        super(HELP, DIFF, LIMIT, YAML, REVISION, BACKUP);
+        super(HELP, DIFF, LIMIT + " N", YAML, REVISION + " N", BACKUP);
         recovery = contracts.slot(KeyRecovery.class);
     }
 

@@ -41,7 +41,7 @@ public final class LeasesCommand extends Command {
 
     @Activate
     public LeasesCommand(@Reference(target = Slot.TARGET) Leases leases) {
-        super(HELP, LIMIT);
+        super(HELP, LIMIT + " N");
         this.leases = leases;
     }
 

@@ -37,7 +37,7 @@ public final class PurgeCommand extends Command {
 
     @Activate
     public PurgeCommand(@Reference(target = Slot.TARGET) Contracts contracts, @Reference(target = Slot.TARGET) EngineSwaps swaps) {
-        super(HELP, PREFIX, DELETION, RestoreRun.YES);
+        super(HELP, PREFIX, DELETION + " N", RestoreRun.YES);
         recovery = contracts.slot(KeyRecovery.class);
         this.swaps = swaps;
     }

@@ -44,7 +44,7 @@ public final class RestoreCommand extends Command {
 
     @Activate
     public RestoreCommand(@Reference(target = Slot.TARGET) Contracts contracts) {
-        super(HELP, RestoreRun.options(AT, REVISION, FROM, NAMESPACE));
+        super(HELP, RestoreRun.options(AT + " TIME...", REVISION + " N", FROM + " FILE", NAMESPACE + " NAME"));
         recovery = contracts.slot(KeyRecovery.class);
     }
 

@@ -122,9 +122,8 @@ final class RestoreRun implements RestoreListener {
 
     /** The options of both commands, and more. */
     static String[] options(String... more) {
-        return Stream.concat(Stream.of(more),
-                Stream.of(YES, WITHOUT_LEASE, FORCE_LEASED, LIST, PAGE, LIMIT, SHOW, ONLY, EXCEPT, KEY, RAW, WAIT, NO_WAIT, INTO, INEXACT))
-                .toArray(String[]::new);
+        return Stream.concat(Stream.of(more), Stream.of(YES, WITHOUT_LEASE, FORCE_LEASED, LIST, PAGE + " N", LIMIT + " N", SHOW + " OUTCOME", ONLY + " WORD",
+                EXCEPT + " WORD", KEY + " KEY", RAW, WAIT + " DURATION", NO_WAIT, INTO + " PREFIX", INEXACT + " N")).toArray(String[]::new);
     }
 
     /** The help of a command, with that of the common options. */
@@ -145,7 +144,7 @@ final class RestoreRun implements RestoreListener {
 
     /** As {@link #options}, without those that an undo lacks. */
     static String[] undoOptions(String... more) {
-        return Stream.of(options(more)).filter(option -> !option.equals(INTO)).toArray(String[]::new);
+        return Stream.of(options(more)).filter(option -> !option.startsWith(INTO)).toArray(String[]::new);
     }
 
     /** As {@link #usage}, without the options that an undo lacks. */
@@ -192,9 +191,6 @@ final class RestoreRun implements RestoreListener {
 
     /** @param command what the operator typed, without these options */
     String run(KeyRecovery recovery, RestoreRequest.Source source, Optional<String> namespace, String command) throws InterruptedException {
-        if (created == UndoRequest.Created.DELETE) {
-            throw arguments.complaint(DELETE_CREATED + " is an option of undo --since");
-        }
         if (into.isPresent() && namespace.isPresent()) {
             throw arguments.complaint(INTO + " needs a prefix, not a namespace");
         }

@@ -38,7 +38,8 @@ public final class SharedCommands implements OperatorCommands {
         List<String> all = Stream.concat(Stream.of(words), Stream.of(Command.JSON)).toList();
         var noProgress = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         try {
-            return commands.command(name).orElseThrow().run(new CommandArguments(name, all, noProgress));
+            Command command = commands.command(name).orElseThrow();
+            return command.run(new CommandArguments(command.syntax(), all, noProgress));
         } catch (Command.FailedCheck found) {
             return found.getMessage();
         } catch (CommandArguments.UsageException usage) {

@@ -69,7 +69,7 @@ public final class StorageCommand extends Command {
     public StorageCommand(BundleContext bundles, @Reference(target = Slot.TARGET) StatusBoard board, @Reference(target = Slot.TARGET) KeyValues keys,
                           @Reference(target = Slot.TARGET) KeyHistory history, @Reference(target = Slot.TARGET) EngineSwaps swaps,
                           @Reference(target = Slot.TARGET) StoreChecks checks, @Reference(target = Slot.TARGET) Contracts contracts) {
-        super(HELP);
+        super(HELP, "--dry-run", "--wait", "--rate SIZE", "--hand-over");
         this.board = board;
         this.keys = keys;
         this.history = history;
@@ -85,7 +85,7 @@ public final class StorageCommand extends Command {
             return List.of("swap", "verify", "cancel", "revert", "accept", JSON);
         }
         return switch (before.getFirst()) {
-            case "swap" -> swapSubcommand.candidates(before);
+            case "swap" -> before.size() == 1 ? swaps.engines() : super.candidates(before);
             case "verify" -> VerifySubcommand.OPTIONS;
             default -> List.of(JSON);
         };
@@ -164,7 +164,6 @@ public final class StorageCommand extends Command {
 
     /** {@code tenon:storage swap}. */
     private static final class SwapSubcommand {
-        private static final List<String> OPTIONS = List.of("--dry-run", "--wait", "--rate", "--hand-over", Command.JSON);
         private static final List<String> PREFIXES = List.of("io.tenon.storage.", "tenon-storage-", "storage-");
         private static final long POLL_MILLIS = 500;
 
@@ -174,10 +173,6 @@ public final class StorageCommand extends Command {
         SwapSubcommand(EngineSwaps swaps, CommandRegistry commands) {
             this.swaps = swaps;
             this.commands = commands;
-        }
-
-        List<String> candidates(List<String> before) {
-            return before.size() == 1 ? swaps.engines() : OPTIONS;
         }
 
         String run(CommandArguments arguments) throws SwapRefusedException, InterruptedException {

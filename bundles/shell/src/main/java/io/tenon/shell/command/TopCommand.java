@@ -82,7 +82,7 @@ public final class TopCommand extends Command {
 
     @Activate
     public TopCommand(@Reference(target = Slot.TARGET) Contracts contracts) {
-        super(HELP, BY, FROM, SINCE, UNTIL, LIMIT, LIVE);
+        super(HELP, BY + " MEASURE", FROM + " SOURCE", SINCE + " TIME...", UNTIL + " TIME...", LIMIT + " N", LIVE);
         this.contracts = contracts;
         reports = contracts.slot(LoadReports.class);
     }

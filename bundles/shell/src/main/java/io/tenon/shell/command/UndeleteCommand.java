@@ -32,11 +32,10 @@ public final class UndeleteCommand extends Command {
     protected String run(CommandArguments arguments) throws InterruptedException {
         RestoreRun restore = new RestoreRun(arguments);
         Optional<String> number = arguments.next();
-        String all = (number.orElse("") + " " + arguments.phrase()).strip();
+        String all = (number.orElse("") + " " + String.join(" ", arguments.rest())).strip();
         if (!all.matches("\\d*") && Stream.of(all.split(" ", -1)).allMatch(UndoCommand::isRange)) {
             throw arguments.complaint("takes one line; 'undo " + all + "' restores several by one plan");
         }
-        arguments.end();
         if (number.isEmpty()) {
             return arguments.answer(DeletedCommand.report(recovery, "", LISTED, DeletedCommand.View.DELETIONS));
         }

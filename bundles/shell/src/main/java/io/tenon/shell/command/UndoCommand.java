@@ -51,7 +51,8 @@ public final class UndoCommand extends Command {
 
     @Activate
     public UndoCommand(@Reference(target = Slot.TARGET) Contracts contracts) {
-        super(HELP, RestoreRun.undoOptions(SINCE, UNTIL, REVISIONS, NAMESPACE, KIND, RELEASE, PREFIX, BY, RestoreRun.DELETE_CREATED));
+        super(HELP, RestoreRun.undoOptions(SINCE + " TIME...", UNTIL + " TIME...", REVISIONS + " FIRST-LAST", NAMESPACE + " NAME", KIND + " KIND",
+                RELEASE + " NAME", PREFIX + " PREFIX", BY + " CLIENT", RestoreRun.DELETE_CREATED));
         recovery = contracts.slot(KeyRecovery.class);
     }
 
@@ -65,8 +66,7 @@ public final class UndoCommand extends Command {
         Optional<Instant> since = time(arguments, SINCE, now);
         Optional<Instant> until = time(arguments, UNTIL, now);
         Optional<String> revisions = arguments.option(REVISIONS);
-        String lines = arguments.phrase();
-        arguments.end();
+        String lines = String.join(" ", arguments.rest());
         if (client.isPresent() && since.isEmpty() && revisions.isEmpty()) {
             throw arguments.complaint(BY + " needs " + SINCE + " TIME or " + REVISIONS + " FIRST-LAST");
         }

@@ -31,7 +31,7 @@ public final class WatchersCommand extends Command {
 
     @Activate
     public WatchersCommand(@Reference(target = Slot.TARGET) WatcherList watchers) {
-        super(HELP, LIMIT);
+        super(HELP, LIMIT + " N");
         this.watchers = watchers;
     }
 

@@ -43,6 +43,7 @@ class ShellArgumentsTest {
     void commandsFollowTheirOption() throws Exception {
         assertEquals(List.of("status --json", "lb"), of("-c", "status --json", "-c", "lb").commands());
         assertEquals(List.of(), of().commands());
+        assertEquals(List.of("@pom.xml", "echo ${a}"), of("-c", "@pom.xml", "-c", "echo ${a}").commands());
     }
 
     @Test

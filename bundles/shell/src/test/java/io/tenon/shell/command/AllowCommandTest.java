@@ -46,7 +46,7 @@ class AllowCommandTest {
     }
 
     private String run(String... words) {
-        return command.run(new CommandArguments("allow", List.of(words), System.out));
+        return command.run(new CommandArguments(command.syntax(), List.of(words), System.out));
     }
 
     @Test

@@ -41,7 +41,7 @@ class BundleArgumentTest {
     }
 
     private String run(String... line) {
-        var arguments = new CommandArguments("stop", List.of(line), System.out);
+        var arguments = new CommandArguments(new CommandArguments.Syntax("stop", List.of()), List.of(line), System.out);
         Bundle bundle = words.require(arguments, BundleArgument.next(arguments));
         return arguments.wantsJson() ? words.report(bundle).json() : words.name(bundle);
     }

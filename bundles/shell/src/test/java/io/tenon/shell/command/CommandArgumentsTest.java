@@ -15,8 +15,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CommandArgumentsTest {
+    private static final CommandArguments.Syntax SYNTAX =
+            new CommandArguments.Syntax("storage", List.of("--yes", "--rate N", "--wait DURATION", "--at TIME..."));
+
     private static CommandArguments arguments(String... words) {
-        return new CommandArguments("storage", List.of(words), System.out);
+        return new CommandArguments(SYNTAX, List.of(words), System.out);
     }
 
 
@@ -26,11 +29,11 @@ class CommandArgumentsTest {
 
     @Test
     void optionsMayStandAnywhere() {
-        CommandArguments commandArguments = arguments("swap", "--rate", "64", "rocksdb", "--json", "--wait");
+        CommandArguments commandArguments = arguments("swap", "--rate", "64", "rocksdb", "--json", "--yes");
         assertTrue(commandArguments.wantsJson());
         assertEquals(OptionalLong.of(64), commandArguments.number("--rate"));
-        assertTrue(commandArguments.flag("--wait"));
-        assertFalse(commandArguments.flag("--wait"));
+        assertTrue(commandArguments.flag("--yes"));
+        assertFalse(commandArguments.flag("--yes"));
         assertEquals(Optional.of("swap"), commandArguments.next());
         assertEquals(Optional.of("rocksdb"), commandArguments.next());
         assertEquals(Optional.empty(), commandArguments.next());
@@ -69,9 +72,35 @@ class CommandArgumentsTest {
     }
 
     @Test
+    void wordsBehindAPhraseAreOperands() {
+        CommandArguments arguments = arguments("--at", "10", "minutes", "/app/", "--yes");
+        assertEquals(Optional.of("10 minutes"), arguments.phraseOption("--at", phrase -> phrase.endsWith("minutes"), 1));
+        assertEquals(Optional.of("/app/"), arguments.next());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"@pom.xml", "@@a", "${sys:user.home}", "\"a\"", "%s", "a=b,c", "-1", "--", "--ye", ""})
+    void valuesAndOperandsStayAsTheyAreTyped(String word) {
+        assertEquals(Optional.of(word), arguments("--rate", word).option("--rate"));
+        assertEquals(Optional.of(word), arguments("--rate=" + word, "a").option("--rate"));
+        assertEquals(List.of("a", word, "b"), arguments("a", word, "b").all());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--yes=false", "--yes=true", "--yes --yes", "--rate 1 --rate 2", "--rate --yes", "--at 1h --at 30m"})
+    void ambiguousOptionIsRefused(String line) {
+        assertThrows(CommandArguments.UsageException.class, () -> arguments(line.split(" ")).option("--rate"));
+    }
+
+    @Test
+    void optionOfAnotherFormIsRefused() {
+        assertEquals("tenon:storage: does not know --yes; help storage tells more", complaint(() -> arguments("--yes").end()));
+    }
+
+    @Test
     void errorIsOneLineWithCommandName() {
         assertEquals("tenon:storage: does not know --wiat; help storage tells more", complaint(() -> arguments("--wiat").end()));
-        assertEquals("tenon:storage: --rate needs a value; help storage tells more",
+        assertEquals("tenon:storage: Missing required parameter for option '--rate'; help storage tells more",
                 complaint(() -> arguments("--rate").number("--rate")));
         assertEquals("tenon:storage: --rate takes a number, not fast; help storage tells more",
                 complaint(() -> arguments("--rate", "fast").number("--rate")));

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 class HistoryCommandTest {
 
     private static String run(List<KeyVersion> versions, String... words) {
-        return assertDoesNotThrow(() -> new HistoryCommand(new FixedRecovery(List.of(), versions))
-                .run(new CommandArguments("history", List.of(words), System.out)));
+        var command = new HistoryCommand(new FixedRecovery(List.of(), versions));
+        return assertDoesNotThrow(() -> command.run(new CommandArguments(command.syntax(), List.of(words), System.out)));
     }
 
     @Test

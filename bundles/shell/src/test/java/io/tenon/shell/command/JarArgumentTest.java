@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class JarArgumentTest {
-    private final CommandArguments arguments = new CommandArguments("update", List.of(), System.out);
+    private final CommandArguments arguments = new CommandArguments(new CommandArguments.Syntax("update", List.of()), List.of(), System.out);
 
     @ParameterizedTest
     @ValueSource(strings = {"/a b/c+d.jar", "file:/a%20b/c+d.jar", "file:///a b/c+d.jar", "file://localhost/a%20b/c+d.jar", "reference:file:/a%20b/c+d.jar"})

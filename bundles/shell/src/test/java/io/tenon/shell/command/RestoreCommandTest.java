@@ -15,7 +15,7 @@ class RestoreCommandTest {
     private static final ZonedDateTime NOW = ZonedDateTime.of(2026, 3, 1, 3, 10, 0, 0, ZoneId.of("Europe/Berlin"));
 
     private static String time(String word) {
-        return RestoreCommand.time(new CommandArguments("restore", List.of(), System.out), word, NOW).toString();
+        return RestoreCommand.time(new CommandArguments(new CommandArguments.Syntax("restore", List.of()), List.of(), System.out), word, NOW).toString();
     }
 
     @Test
@@ -49,14 +49,14 @@ class RestoreCommandTest {
     }
 
     private static String run(String line) throws InterruptedException {
-        return new RestoreCommand(new FixedRecovery(List.of())).run(new CommandArguments("restore", List.of(line.split(" ")), System.out));
+        var command = new RestoreCommand(new FixedRecovery(List.of()));
+        return command.run(new CommandArguments(command.syntax(), List.of(line.split(" ")), System.out));
     }
 
     /** In the hour after summer time ends, a local time would be one of two. */
     @Test
     void suggestedCommandHasTheTimeInUtc() throws InterruptedException {
-        CommandArguments arguments = new CommandArguments("restore", List.of("/app/", "--at", "10m"), System.out);
-        String answer = new RestoreCommand(new FixedRecovery(List.of())).run(arguments);
+        String answer = run("/app/ --at 10m");
         assertTrue(answer.matches("(?s).* restore /app/ --at [-0-9]+T[:0-9]+Z --yes"), answer);
     }
 }

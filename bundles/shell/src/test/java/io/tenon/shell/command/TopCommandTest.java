@@ -55,7 +55,7 @@ class TopCommandTest {
 
     private String run(String line) throws InterruptedException {
         List<String> words = line.isEmpty() ? List.of() : List.of(line.split(" "));
-        return command.run(new CommandArguments("top", words, new PrintStream(console, false, StandardCharsets.UTF_8)));
+        return command.run(new CommandArguments(command.syntax(), words, new PrintStream(console, false, StandardCharsets.UTF_8)));
     }
 
     @Test

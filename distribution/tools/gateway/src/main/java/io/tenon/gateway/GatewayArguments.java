@@ -2,19 +2,23 @@ package io.tenon.gateway;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Flags;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 
 /**
  * A command line of {@code gateway} or {@code grpc-proxy}, read by etcd's rules for these commands. Flags may stand before or behind {@code start}. A boolean
  * flag takes a value only behind an equals sign, and any other flag also takes the next word. Several {@code --endpoints} add up. Of other flags the last
  * value counts, but each must be valid.
  *
- * @param flags by name, in the order given; booleans are {@code true} or {@code false}
+ * @param flags by name; booleans are {@code true} or {@code false}, and an unknown flag has an empty value
  * @param words the arguments that are no flags, of which the first one is the subcommand
  */
 record GatewayArguments(Map<String, String> flags, List<String> words) {
@@ -29,24 +33,24 @@ record GatewayArguments(Map<String, String> flags, List<String> words) {
      */
     static GatewayArguments parse(List<String> arguments) {
         Map<String, String> flags = new LinkedHashMap<>();
-        List<String> words = new ArrayList<>();
-        for (Iterator<String> rest = arguments.iterator(); rest.hasNext();) {
-            String argument = rest.next();
-            if (argument.equals("--")) {
-                rest.forEachRemaining(words::add);
-            } else if (argument.length() < 2 || !argument.startsWith("-")) {
-                words.add(argument);
-            } else {
-                String[] parts = argument.replaceFirst("^--?", "").split("=", 2);
-                String name = parts[0];
-                if (parts.length == 1 && !BOOLEAN_FLAGS.contains(name) && !rest.hasNext()) {
-                    throw new IllegalArgumentException("flag needs an argument: --" + name);
-                }
-                String value = parts.length == 2 ? parts[1] : BOOLEAN_FLAGS.contains(name) ? "true" : rest.next();
-                flags.merge(name, checked(name, value), (before, next) -> name.equals("endpoints") ? before + "," + next : next);
+        CommandSpec spec = CommandSpec.create().addPositional(PositionalParamSpec.builder().type(String[].class).build());
+        // Without the preprocessor, picocli would give the next word to a boolean flag, and refuse a value that looks like a flag.
+        GatewayOptions.NAMES.forEach(name -> spec.addOption(OptionSpec.builder("--" + name, "-" + name).type(List.class).preprocessor((left, _, _, info) -> {
+            boolean isBare = BOOLEAN_FLAGS.contains(name) && !"=".equals(info.get("separator"));
+            if (!isBare && left.isEmpty()) {
+                throw new IllegalArgumentException("flag needs an argument: --" + name);
             }
+            flags.merge(name, checked(name, isBare ? "true" : left.pop()), (before, next) -> name.equals("endpoints") ? before + "," + next : next);
+            return true;
+        }).build()));
+        spec.parser().expandAtFiles(false).posixClusteredShortOptionsAllowed(false).unmatchedArgumentsAllowed(true);
+        try {
+            ParseResult parsed = new CommandLine(spec).parseArgs(arguments.toArray(String[]::new));
+            parsed.unmatched().forEach(unknown -> flags.put(unknown.replaceFirst("^--?", "").split("=", 2)[0], ""));
+            return new GatewayArguments(flags, List.of(parsed.matchedPositionalValue(0, new String[0])));
+        } catch (ParameterException wrong) {
+            throw wrong.getCause() instanceof IllegalArgumentException own ? own : new IllegalArgumentException(wrong.getMessage(), wrong);
         }
-        return new GatewayArguments(flags, List.copyOf(words));
     }
 
     private static String checked(String name, String value) {

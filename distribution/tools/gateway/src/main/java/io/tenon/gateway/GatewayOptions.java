@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The flags of {@code gateway start}, and those of {@code grpc-proxy start} that only ask for forwarding.
@@ -24,6 +25,7 @@ record GatewayOptions(UrlAddress listen, List<UrlAddress> endpoints, Duration re
     private static final Set<String> OFF_WHEN_EMPTY = Set.of("advertise-client-url", "cacert", "cert", "cert-file", "client-crl-file", "data-dir",
             "discovery-srv", "discovery-srv-name", "experimental-leasing-prefix", "key", "key-file", "listen-cipher-suites", "metrics-addr", "namespace",
             "resolver-prefix", "trusted-ca-file");
+    static final List<String> NAMES = Stream.of(OF_BOTH, OF_GATEWAY, OFF_WHEN_EMPTY, GatewayArguments.BOOLEAN_FLAGS).flatMap(Set::stream).distinct().toList();
     private static final String OWN_PROXY = "etcd's own grpc-proxy works in front of Tenon";
     private static final String TLS = "Tenon does not terminate TLS: \"tenon gateway start\" passes it through to the members, and " + OWN_PROXY;
     /** Alternatives by a word in the name of a flag of grpc-proxy, in the order in which they are tried. */

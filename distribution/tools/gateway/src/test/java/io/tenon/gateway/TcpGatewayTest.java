@@ -172,6 +172,9 @@ class TcpGatewayTest {
             gateway    | --endpoints=,              | names no member
             gateway    | --retry-delay=5            | takes a duration
             gateway    | --listen-addr              | flag needs an argument
+            gateway    | -retry-delay=5             | takes a duration
+            gateway    | --endpoint=a:1             | unknown flag: --endpoint
+            gateway    | --endpoints=@pom.xml       | not "@pom.xml"
             gateway    | --namespace=a              | unknown flag
             gateway    | --insecure-discovery=yes   | takes true or false
             grpc-proxy | --auto-tls                 | does not terminate TLS
