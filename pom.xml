@@ -162,6 +162,7 @@
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-bcrypt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-json</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-lz4</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-yaml</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-rocksdb</artifactId><version>${project.version}</version></dependency>
 

@@ -29,6 +29,7 @@
     <module>lib-bcrypt</module>
     <module>lib-json</module>
     <module>lib-lz4</module>
+    <module>lib-yaml</module>
     <module>lib-rocksdb</module>
     <module>raft</module>
     <module>raft-prevote</module>

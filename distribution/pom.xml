@@ -81,6 +81,7 @@
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-json</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-lz4</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-rocksdb</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-yaml</artifactId><version>${project.version}</version></dependency>
     <!-- Their folders are copied as they are: modules are built side by side, and these three have to be ready before. -->
     <dependency>
       <groupId>io.tenon</groupId><artifactId>tenon-bench</artifactId><version>${project.version}</version><scope>provided</scope>
@@ -121,7 +122,6 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId></dependency>
-    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>failureaccess</artifactId></dependency>

@@ -22,6 +22,7 @@
 
   <dependencies>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-json</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-yaml</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><scope>provided</scope></dependency>
     <dependency>
       <!-- Read by the build alone, for the names of the fields of Kubernetes objects. -->
@@ -30,7 +31,6 @@
       <version>27.0.1</version>
       <scope>provided</scope>
     </dependency>
-    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

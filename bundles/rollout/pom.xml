@@ -22,11 +22,11 @@
   <dependencies>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-grpc</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-json</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-yaml</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-lib-tls</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <!-- Taken into this jar, with Commons IO and Lang. -->
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><scope>provided</scope></dependency>
   </dependencies>
 </project>

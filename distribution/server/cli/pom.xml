@@ -67,8 +67,8 @@
       <artifactId>logback-classic</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
+      <groupId>io.tenon</groupId>
+      <artifactId>tenon-lib-yaml</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tenon</groupId>
@@ -79,6 +79,11 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- For SameYamlTest. -->
+      <groupId>io.tenon</groupId><artifactId>tenon-rollout</artifactId><version>${project.version}</version><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.bundle</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.versioning</artifactId><scope>provided</scope></dependency>

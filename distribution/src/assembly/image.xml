@@ -104,7 +104,6 @@
         <include>org.slf4j:jul-to-slf4j</include>
         <include>ch.qos.logback:logback-classic</include>
         <include>ch.qos.logback:logback-core</include>
-        <include>org.snakeyaml:snakeyaml-engine</include>
       </includes>
     </dependencySet>
     <!-- Commands of "tenon util" that are no bundles. -->

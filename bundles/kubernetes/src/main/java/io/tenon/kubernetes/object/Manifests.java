@@ -48,7 +48,7 @@ final class Manifests {
         if (object.text("apiVersion").equals("resource.k8s.io/v1beta2")) {
             lines.add(STORED_AS_BETA);
         }
-        lines.add(YamlWriter.of(object.json()));
+        lines.add(BoundedText.yaml(object.json()));
         return String.join("\n", lines);
     }
 

@@ -49,7 +49,7 @@ public final class ObjectTexts {
             both.getLast().object().addProperty("data", "(the same, with those of the restored Services)");
         }
         try {
-            return both.stream().map(version -> YamlWriter.of(version.json())).toList();
+            return both.stream().map(version -> BoundedText.yaml(version.json())).toList();
         } catch (MalformedObjectException tooLong) {
             return List.of();
         }
@@ -68,12 +68,12 @@ public final class ObjectTexts {
     private static DecodedValue decode(StoredObject object) {
         StoredObject.Decoded decoded = object.decode();
         Fields fields = decoded.fields();
-        YamlWriter.BoundedText json = new YamlWriter.BoundedText();
+        BoundedText json = new BoundedText();
         JSON.toJson(fields.json(), json);
         // As in kubectl, YAML leaves the managed fields out.
         Optional<JsonElement> managed = Optional.ofNullable(fields.at("metadata").object().remove("managedFields"));
-        List<Form> forms = new ArrayList<>(List.of(new Form("YAML", YamlWriter.of(fields.json())), new Form("JSON", json.toString())));
-        managed.ifPresent(tree -> forms.add(new Form("Managed fields", YamlWriter.of(tree))));
+        List<Form> forms = new ArrayList<>(List.of(new Form("YAML", BoundedText.yaml(fields.json())), new Form("JSON", json.toString())));
+        managed.ifPresent(tree -> forms.add(new Form("Managed fields", BoundedText.yaml(tree))));
         return new DecodedValue(forms, decoded.isKnown() ? Optional.of(Manifests.of(decoded)) : Optional.empty(), note(object, decoded),
                 object.kind().equals("Secret"), object.isMarked());
     }

@@ -47,6 +47,21 @@ class ChoicesYamlTest {
         assertEquals(choices, read(ChoicesYaml.write(choices)));
     }
 
+    /** Release 0.4.0 wrote numbers and words such as "on" without quotes, and each other character as an escape sequence of eight digits. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            010                               | 010
+            1.10                              | 1.10
+            on                                | on
+            nULL                              | nULL
+            "null"                            | null
+            "\\U000000fc\\U0001f600 \\"\\\\" | ü😀 "\\
+            """)
+    void exportOfAnEarlierReleaseKeepsItsValues(String written, String value) throws IOException {
+        assertEquals(new ClusterChoices(List.of(new Entry(ChoiceSubject.setting("a"), "", value), new Entry(ChoiceSubject.ENGINE, "no", "bolt"))),
+                read("# The choices of a cluster.\nsettings:\n  a: " + written + "\nmembers:\n  no:\n    storage: bolt\n"));
+    }
+
     @Test
     void exportOfNoChoicesCanBeApplied() throws IOException {
         assertEquals(ClusterChoices.NONE, read(ChoicesYaml.write(ClusterChoices.NONE)));
@@ -70,9 +85,9 @@ class ChoicesYamlTest {
             settings:;  a:;  b: c                | 2 | --a has no value
             settings:;  - a                      | 2 | settings has to consist of lines
             settings:;  password=secret          | 2 | settings has to consist of lines
-            settings:;  a: b;  [c]: d            | 3 | a name is expected
-            settings: &x {a: b};bundles: *x      | 2 | aliases are not supported
-            settings:;  a: !secret b             | 2 | tags are not supported
+            settings:;  a: b;  [c]: d            | 3 | where the name of a key should be
+            settings:;  a: b;  c=d: e            | 3 | a name is expected
+            settings:;  a: !secret b             | 2 | has a tag that is not supported
             settings:;    a: b;  c: d            | 3 | is not indented
             storage: bolt;---;storage: memory    | 3 | second document
             storage: bolt;release: 'secret       | 2 | is not YAML
@@ -87,8 +102,8 @@ class ChoicesYamlTest {
     void binaryAndHugeFilesAreRefused() {
         assertEquals("c.yaml:2: has a character that is not UTF-8; save the file in UTF-8",
                 refusal("settings:\n  a: ä ".getBytes(StandardCharsets.ISO_8859_1)));
-        assertTrue(refusal("settings:\n  a: \1".getBytes(StandardCharsets.UTF_8)).startsWith("c.yaml:2: has a character that is not text"));
-        assertEquals("c.yaml: has more than 1 MiB", refusal(new byte[2 << 20]));
+        assertTrue(refusal("settings:\n  a: \1".getBytes(StandardCharsets.UTF_8)).startsWith("c.yaml:2: has the control character U+0001"));
+        assertEquals("c.yaml:1: the file has more than 1 MiB", refusal(new byte[2 << 20]));
         assertTrue(refusal("[".repeat(100_000).getBytes(StandardCharsets.UTF_8)).startsWith("c.yaml:1: "));
     }
 }

@@ -19,7 +19,8 @@ final class BundleRule {
     /** Packages of library bundles, each with all below it. A new library is named here and in docs/adr. */
     private static final List<String> LIBRARIES = List.of("org.slf4j", "com.google.protobuf", "com.google.common", "com.google.rpc",
             "io.grpc", "io.netty", "io.perfmark", "at.favre.lib.crypto.bcrypt", "org.eclipse.jetty", "org.h2.mvstore", "org.apache.felix.service.command",
-            "io.tenon.bolt", "io.tenon.commands", "io.tenon.grpc", "io.tenon.http", "io.tenon.lz4", "io.tenon.tls", "org.rocksdb", "com.google.gson", "picocli");
+            "io.tenon.bolt", "io.tenon.commands", "io.tenon.grpc", "io.tenon.http", "io.tenon.lz4", "io.tenon.tls", "io.tenon.yaml",
+            "org.rocksdb", "com.google.gson", "picocli");
 
     private static final List<String> KERNEL = List.of("io.tenon.api", "io.tenon.spi", "io.tenon.wire");
 

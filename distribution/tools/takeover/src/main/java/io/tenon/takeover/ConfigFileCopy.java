@@ -4,6 +4,8 @@ import io.tenon.api.config.FileKey;
 import io.tenon.cli.file.ConfigFile;
 import io.tenon.cli.file.ConfigFileException;
 import io.tenon.cli.file.FileText;
+import io.tenon.yaml.YamlReader;
+import io.tenon.yaml.YamlWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,7 +13,7 @@ import java.util.TreeMap;
 /** A configuration file that another process has read, and its text with one flag changed. */
 public final class ConfigFileCopy {
     /** A caller that reads one byte more lets the constructor refuse a file that is too large. */
-    public static final int MAX_BYTES = FileText.BYTES_MAX;
+    public static final int MAX_BYTES = YamlReader.MAX_BYTES;
 
     private final String name;
     private final String text;
@@ -39,7 +41,8 @@ public final class ConfigFileCopy {
         String[] lines = text.split("\n", -1);
         // YAML also counts a carriage return as the end of a line.
         int at = Math.min(content.lines().get(flag), lines.length) - 1;
-        lines[at] = lines[at].substring(0, lines[at].length() - lines[at].stripLeading().length()) + FileKey.of(flag).name() + ": " + quoted(value);
+        lines[at] = lines[at].substring(0, lines[at].length() - lines[at].stripLeading().length())
+                + YamlWriter.UNICODE.text(Map.of(FileKey.of(flag).name(), value)).stripTrailing();
         String edited = String.join("\n", lines);
         return hasFlags(edited, changed) ? edited : generated(changed);
     }
@@ -53,21 +56,14 @@ public final class ConfigFileCopy {
     }
 
     private static String generated(Map<String, String> flags) {
-        Map<String, StringBuilder> sections = new TreeMap<>();
+        Map<String, Object> root = new LinkedHashMap<>();
+        Map<String, Map<String, Object>> sections = new TreeMap<>();
         flags.forEach((flag, value) -> {
             FileKey key = FileKey.of(flag);
-            sections.computeIfAbsent(key.section(), section -> new StringBuilder(section.isEmpty() ? "" : section + ":\n"))
-                    .append(key.section().isEmpty() ? "" : "  ").append(key.name()).append(": ").append(quoted(value)).append('\n');
+            Map<String, Object> section = key.section().isEmpty() ? root : sections.computeIfAbsent(key.section(), _ -> new LinkedHashMap<>());
+            section.put(key.name(), value);
         });
-        return String.join("", sections.values());
-    }
-
-    private static String quoted(String value) {
-        var quoted = new StringBuilder("\"");
-        for (int at = 0; at < value.length(); at++) {
-            char each = value.charAt(at);
-            quoted.append(Character.isISOControl(each) ? "\\x%02x".formatted((int) each) : each == '"' || each == '\\' ? "\\" + each : String.valueOf(each));
-        }
-        return quoted.append('"').toString();
+        root.putAll(sections);
+        return YamlWriter.UNICODE.text(root);
     }
 }

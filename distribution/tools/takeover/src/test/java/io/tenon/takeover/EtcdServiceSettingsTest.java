@@ -67,7 +67,7 @@ class EtcdServiceSettingsTest {
 
     @Test
     void configurationFileKeepsItsComments() throws Exception {
-        assertEquals(new TakeOver("/srv/a #1", List.of(), "# Mine.\ndata-dir: \"/var/lib/tenon\"\nname: m1 # too\n"),
+        assertEquals(new TakeOver("/srv/a #1", List.of(), "# Mine.\ndata-dir: /var/lib/tenon\nname: m1 # too\n"),
                 ofFile("\ufeff# Mine.\ndata-dir: '/srv/a #1'\nname: m1 # too\n"));
     }
 

@@ -6,13 +6,15 @@ import io.tenon.api.config.FlagKind;
 import io.tenon.api.config.FlagTable;
 import io.tenon.api.config.Flags;
 import io.tenon.cli.file.ConfigFileException.FileLocation;
-import io.tenon.cli.file.YamlReader.YamlNode;
-import io.tenon.cli.file.YamlReader.YamlNode.Entry;
-import io.tenon.cli.file.YamlReader.YamlNode.Mapping;
-import io.tenon.cli.file.YamlReader.YamlNode.Scalar;
-import io.tenon.cli.file.YamlReader.YamlNode.Sequence;
 import io.tenon.cli.log.LogLine;
 import io.tenon.cli.log.LogLine.Severity;
+import io.tenon.yaml.YamlException;
+import io.tenon.yaml.YamlNode;
+import io.tenon.yaml.YamlNode.Entry;
+import io.tenon.yaml.YamlNode.Mapping;
+import io.tenon.yaml.YamlNode.Scalar;
+import io.tenon.yaml.YamlNode.Sequence;
+import io.tenon.yaml.YamlReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -37,12 +39,8 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
     private static final String DISCOVERY = "discovery-config";
     /** The sections below {@link #DISCOVERY}. Their keys may also stand directly in it. */
     private static final Set<String> INNER_SECTIONS = Set.of("client", "secure", "auth");
-    /** Of sections; aliases could repeat deeper ones exponentially often. */
-    private static final int MAX_DEPTH = 3;
 
     private static final int NOTICES_MAX = 30;
-    /** More than a file can have without aliases, which can repeat a section exponentially often. */
-    private static final int MAX_IGNORED_KEYS = 20_000;
     /** A duration below a millisecond: seconds were meant, or milliseconds. */
     private static final Pattern TINY = Pattern.compile("[1-9][0-9]{0,5}ns");
 
@@ -60,12 +58,16 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
 
     public static ConfigFile parse(String file, String text) throws ConfigFileException {
         var reader = new Reader(file);
-        Optional<YamlNode> root = YamlReader.read(file, text);
-        if (root.isPresent() && !(root.get() instanceof Scalar scalar && scalar.isNull())) {
-            if (!(root.get() instanceof Mapping keys)) {
-                throw new FileLocation(file, root.get().line()).refuse("has no keys; a line of this file is \"name: value\"");
-            }
+        YamlNode root;
+        try {
+            root = YamlReader.read(text);
+        } catch (YamlException malformed) {
+            throw new FileLocation(file, malformed.line()).refuse(malformed.getMessage());
+        }
+        if (root instanceof Mapping keys) {
             reader.top(keys);
+        } else if (!root.isNull()) {
+            throw new FileLocation(file, root.line()).refuse("has no keys; a line of this file is \"name: value\"");
         }
         return new ConfigFile(reader.flags, reader.lines, reader.notices, reader.ignored);
     }
@@ -87,7 +89,7 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
             for (Entry entry : mapping.entries()) {
                 String name = nameOf(entry);
                 if (FileKey.sections().contains(name)) {
-                    section(name, entry, 1);
+                    section(name, entry);
                 } else {
                     key("", entry);
                 }
@@ -98,16 +100,16 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
             return entry.key().strip().toLowerCase(Locale.ROOT);
         }
 
-        private void section(String section, Entry entry, int depth) throws ConfigFileException {
-            if (entry.value() instanceof Scalar scalar && scalar.isNull()) {
+        private void section(String section, Entry entry) throws ConfigFileException {
+            if (entry.value().isNull()) {
                 return;
             }
             if (!(entry.value() instanceof Mapping mapping)) {
                 throw new FileLocation(file, entry.line()).refuse(section + ": has a value where keys should be, each on a line of its own and indented");
             }
             for (Entry below : mapping.entries()) {
-                if (section.equals(DISCOVERY) && INNER_SECTIONS.contains(nameOf(below)) && below.value() instanceof Mapping && depth < MAX_DEPTH) {
-                    section(section, below, depth + 1);
+                if (section.equals(DISCOVERY) && INNER_SECTIONS.contains(nameOf(below)) && below.value() instanceof Mapping) {
+                    section(section, below);
                 } else if (nameOf(entry).equals("auth") && nameOf(below).equals("token")) {
                     // This token logs in to the discovery cluster, and must not be taken for that of the new cluster.
                     notice(() -> line("key of the configuration file is not supported and is ignored; use username and password", below));
@@ -139,7 +141,7 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
         /** Also walks through a section with a misspelled name. Keys that begin with {@code x-} or a dot hold anchors, by convention. */
         private void ignore(String section, Entry entry) {
             String key = nameOf(entry);
-            if (key.startsWith("x-") || key.startsWith(".") || ignored.size() == MAX_IGNORED_KEYS) {
+            if (key.startsWith("x-") || key.startsWith(".")) {
                 return;
             }
             String name = section.contains("peer") && !key.startsWith("peer") ? "peer-" + key : key;

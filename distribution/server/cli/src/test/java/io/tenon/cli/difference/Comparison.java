@@ -35,6 +35,9 @@ record Comparison(EtcdStart etcd, TenonStart tenon) {
         ParsedConfiguration theirs = etcd.of(one.spelled());
         ParsedConfiguration ours = tenon.of(one.spelled());
         ParsedConfiguration oursPlain = tenon.of(one.plain());
+        if (ours instanceof Refused notation && KnownDifferences.refusal(notation.message()) && !one.spelled().equals(one.plain())) {
+            return difference(new ConfigurationCase(one.settings(), one.plain(), one.plain()));
+        }
         if (theirs instanceof Refused) {
             // It may refuse the notation, not the value.
             theirs = etcd.of(one.plain());

@@ -14,6 +14,12 @@ final class KnownDifferences {
         return Optional.of(message).filter(text -> text.startsWith("unexpected TLS ") || text.startsWith("cipher suites cannot be configured "));
     }
 
+    /** What only Tenon refuses, with its line: YAML of which etcd ignores a part, or which has another meaning in YAML 1.2 than in etcd's 1.1. */
+    static boolean refusal(String message) {
+        return message.matches(".*: line [0-9]+: (begins a second document|has a tag that is not supported|has the control character U\\+(0085|2028|2029)"
+                + "|<< merges the key|is not YAML: found unknown escape character ').*");
+    }
+
     /** A setting that is another one in Tenon. */
     static boolean setting(String flag, Map<String, String> ours) {
         return switch (flag) {

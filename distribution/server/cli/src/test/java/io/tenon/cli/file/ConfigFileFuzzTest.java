@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.config.FileKey;
 import io.tenon.api.config.Flags;
 import io.tenon.testkit.TestEffort;
+import io.tenon.yaml.YamlReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -56,7 +57,7 @@ class ConfigFileFuzzTest {
     @Test
     void repetitiveTextIsParsedInTime() {
         for (String piece : PIECES) {
-            byte[] bytes = piece.repeat(FileText.BYTES_MAX / 2 / piece.length()).getBytes(StandardCharsets.UTF_8);
+            byte[] bytes = piece.repeat(YamlReader.MAX_BYTES / 2 / piece.length()).getBytes(StandardCharsets.UTF_8);
             assertTimeoutPreemptively(Duration.ofSeconds(60), () -> check(piece, bytes), piece);
         }
     }
