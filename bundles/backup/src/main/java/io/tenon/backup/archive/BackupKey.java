@@ -52,8 +52,12 @@ public final class BackupKey {
                     .ifPresent(found -> LOG.warn("the key in {} is read with {}; keep an exact copy of the file", file, found));
             return new BackupKey(content);
         }
-        // Both notations are ASCII, so this also removes byte order marks and the zeros of UTF-16.
-        String text = new String(content, StandardCharsets.ISO_8859_1).replaceAll("[\\x00\\s\\x80-\\xff]", "");
+        String text;
+        try {
+            text = SmallTextFile.decode(content).replaceAll("[\\s\\p{Z}\\p{Cf}]", "");
+        } catch (SmallTextFile.EncodingException malformed) {
+            throw new IOException("the key file " + file + " has neither 32 random bytes nor text: it " + malformed.getMessage(), malformed);
+        }
         if (text.matches("[0-9a-fA-F]{64}")) {
             return new BackupKey(HexFormat.of().parseHex(text));
         }

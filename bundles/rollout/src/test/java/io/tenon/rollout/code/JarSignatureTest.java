@@ -258,7 +258,7 @@ class JarSignatureTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE"})
+    @ValueSource(strings = {"UTF-8", "UTF-16", "x-UTF-16LE-BOM"})
     void signersFileMayComeFromAnyEditor(String charset) throws Exception {
         String text = "subject=CN = other\n" + JarSigning.newKey("other").certificate() + "\n# ours\n" + ops.certificate().indent(2).stripTrailing();
         Files.writeString(signers, text.replace("\n", " \r\n"), Charset.forName(charset));

@@ -13,14 +13,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /** Reads a short text file that a person wrote, as editors and shells of any system save it (ADR 62). Any thread may call it. */
 public final class SmallTextFile {
     private static final int MAX_BYTES = 64 << 10;
     private static final String BYTE_ORDER_MARK = "\ufeff";
-    /** Of UTF-16 without a byte order mark, at least one in so many bytes is zero. This tells it from random bytes, such as a binary key. */
-    private static final int MAX_BYTES_PER_ZERO = 8;
     /** A control, format or separator character. A plain space counts only at either end. */
     private static final Pattern INVISIBLE = Pattern.compile("\\A | \\z|[\\p{Cc}\\p{Cf}\\p{Z}&&[^ ]]");
 
@@ -47,28 +44,30 @@ public final class SmallTextFile {
             throw new IOException(file + ": has more than " + (MAX_BYTES >> 10) + " KiB");
         }
         try {
-            String text = decode(bytes);
-            if (text.indexOf('\0') < 0) {
-                return text;
-            }
-        } catch (EncodingException noText) {
-            throw new IOException(file + ": is not text in UTF-8", noText);
+            return decode(bytes);
+        } catch (EncodingException malformed) {
+            throw new IOException(file + ": line " + malformed.line() + ": " + malformed.getMessage(), malformed);
         }
-        throw new IOException(file + ": is not text in UTF-8");
     }
 
     /**
-     * The text of bytes in UTF-8 or UTF-16, without its byte order mark. For callers that read the bytes themselves, with their own limit and errors.
+     * The text of bytes in UTF-8, or in UTF-16 with a byte order mark. The mark is dropped. For callers that read the bytes themselves, with their own limit
+     * and errors.
      *
-     * @throws EncodingException the bytes are malformed in their encoding
+     * @throws EncodingException the bytes are malformed in their encoding, or contain the character zero, as UTF-16 without a mark does
      */
     public static String decode(byte[] bytes) throws EncodingException {
-        Charset charset = charsetOf(bytes);
+        // The mark of UTF-16 consists of 0xfe and 0xff, which never occur in UTF-8. The JDK's decoder takes the order of the bytes from it.
+        Charset charset = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
         CharBuffer decoded = CharBuffer.allocate(bytes.length);
         CoderResult result = charset.newDecoder().decode(ByteBuffer.wrap(bytes), decoded, true);
         String text = decoded.flip().toString();
+        int zero = text.indexOf('\0');
+        if (zero >= 0) {
+            throw new EncodingException("has a zero byte, as UTF-16 without a byte order mark does", text.substring(0, zero));
+        }
         if (result.isError()) {
-            throw new EncodingException(charset, 1 + (int) text.chars().filter(each -> each == '\n').count());
+            throw new EncodingException("has a character that is not " + charset, text);
         }
         return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
     }
@@ -83,34 +82,15 @@ public final class SmallTextFile {
                         + (found.end() == value.length() ? " at its end" : found.start() == 0 ? " at its start" : ""));
     }
 
-    /** By the byte order mark, or by the place of the zero in a text that begins with ASCII. */
-    private static Charset charsetOf(byte[] bytes) {
-        if (bytes.length < 2) {
-            return StandardCharsets.UTF_8;
-        }
-        int mark = (bytes[0] & 0xff) << Byte.SIZE | (bytes[1] & 0xff);
-        if (mark == 0xfffe || mark == 0xfeff) {
-            return mark == 0xfffe ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16BE;
-        }
-        if ((bytes[0] == 0) != (bytes[1] == 0) && hasManyZeros(bytes)) {
-            return bytes[1] == 0 ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16BE;
-        }
-        return StandardCharsets.UTF_8;
-    }
-
-    private static boolean hasManyZeros(byte[] bytes) {
-        return IntStream.range(0, bytes.length).filter(at -> bytes[at] == 0).count() * MAX_BYTES_PER_ZERO >= bytes.length;
-    }
-
     /** Bytes are no text. The message says what to do, and contains nothing of the bytes. */
     public static final class EncodingException extends IOException {
         private static final long serialVersionUID = 1L;
 
         private final int line;
 
-        private EncodingException(Charset charset, int line) {
-            super("has a character that is not " + charset + "; save the file in UTF-8");
-            this.line = line;
+        private EncodingException(String cause, String textBefore) {
+            super(cause + "; save the file in UTF-8");
+            line = 1 + (int) textBefore.chars().filter(each -> each == '\n').count();
         }
 
         /** The line of the first malformed character, counted from 1. */

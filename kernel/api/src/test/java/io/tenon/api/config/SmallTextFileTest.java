@@ -9,7 +9,6 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,26 +28,25 @@ class SmallTextFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void textIsReadWithAndWithoutAByteOrderMark(String encoding) throws IOException {
+    void textIsReadWithoutItsByteOrderMark(String encoding) throws IOException {
         for (String text : new String[] {"", "a", "Zürich 東京\r\nb\n"}) {
-            assertEquals(text, read(text.getBytes(Charset.forName(encoding))));
+            assertEquals(text, read(text.getBytes(StandardCharsets.UTF_8)));
             assertEquals(text, read(("\ufeff" + text).getBytes(Charset.forName(encoding))));
         }
     }
 
-    @Test
-    void binaryKeyWithOneZeroIsNotTakenForUtf16() {
-        byte[] key = new byte[32];
-        Arrays.fill(key, (byte) 0x41);
-        key[1] = 0;
-        assertRefused("is not text in UTF-8", key);
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+    void utf16WithoutAByteOrderMarkIsRefused(String encoding) {
+        assertRefused("line 1: has a zero byte, as UTF-16 without a byte order mark does; save the file in UTF-8",
+                "password".getBytes(Charset.forName(encoding)));
     }
 
     @Test
     void malformedCharacterIsRefusedWithItsLine() {
         byte[] latin1 = "a\nb\nZürich\n".getBytes(StandardCharsets.ISO_8859_1);
         assertEquals(3, assertThrows(EncodingException.class, () -> SmallTextFile.decode(latin1)).line());
-        assertRefused("is not text in UTF-8", latin1);
+        assertRefused("line 3: has a character that is not UTF-8; save the file in UTF-8", latin1);
     }
 
     @Test
