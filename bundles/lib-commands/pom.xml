@@ -12,7 +12,7 @@
 
   <artifactId>tenon-lib-commands</artifactId>
   <name>Tenon library bundle: lib-commands</name>
-  <description>Reads and lists what the commands of operators share: times, keys, restores.</description>
+  <description>Has the code that commands of operators share.</description>
 
   <properties>
     <bundle.name>io.tenon.lib.commands</bundle.name>
