@@ -104,7 +104,7 @@ class ReleasedDirectoriesIT {
                 V2Client http = new V2Client(server.endpoint())) {
             String shown = server.shell().runAll(List.of("config", "choices")).ok().replaceAll(" +", " ");
             for (String line : List.of("max-txn-ops 200 ", "quota-backend-bytes 3221225472 ", "tenon-protect /app/ ", "snapshot-count 5000 ",
-                    "raft-prevote stopped")) {
+                    "raft-prevote stop\n")) {
                 assertTrue(shown.contains("\n" + line), line + " in " + shown);
             }
             assertEquals(200, http.send(V2Client.Call.get("/v2/keys/")).status());
