@@ -267,7 +267,15 @@
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>0.27.0</version>
+          <executions>
+            <execution>
+              <!-- Maven prints the id with the incompatible changes. -->
+              <id>types of the manual stay as released, see Contracts in CONTRIBUTING.md</id>
+              <goals><goal>cmp</goal></goals>
+            </execution>
+          </executions>
           <configuration>
+            <oldVersion><file><path>${project.basedir}/src/released/${project.artifactId}.jar</path></file></oldVersion>
             <newVersion><file><path>${project.build.directory}/${project.build.finalName}.jar</path></file></newVersion>
             <parameter>
               <!-- An abstract method that is added to an interface breaks sources only, until it is called. -->

@@ -28,6 +28,8 @@
 
   <build>
     <plugins>
+      <!-- The manual shows all public types. -->
+      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>

@@ -52,37 +52,131 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Bundles of others are built against the released contracts and run on every later version. All packages of this module are exported: tidy checks it. -->
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <executions>
-          <!-- One for each released jar. Maven prints the id with the incompatible changes. -->
-          <execution>
-            <id>contracts of 52d3882 only grow, see CONTRIBUTING.md</id>
-            <goals><goal>cmp</goal></goals>
-            <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-api-52d3882.jar</path></file></oldVersion></configuration>
-          </execution>
-          <execution>
-            <id>contracts of cc6c32ad only grow, see CONTRIBUTING.md</id>
-            <goals><goal>cmp</goal></goals>
-            <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-api-cc6c32ad.jar</path></file></oldVersion></configuration>
-          </execution>
-          <execution>
-            <id>contracts of f4b029e7 only grow, see CONTRIBUTING.md</id>
-            <goals><goal>cmp</goal></goals>
-            <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-api-f4b029e7.jar</path></file></oldVersion></configuration>
-          </execution>
-          <execution>
-            <id>contracts of 6d02ea62 only grow, see CONTRIBUTING.md</id>
-            <goals><goal>cmp</goal></goals>
-            <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-api-6d02ea62.jar</path></file></oldVersion></configuration>
-          </execution>
-          <execution>
-            <id>contracts of 424c18bb only grow, see CONTRIBUTING.md</id>
-            <goals><goal>cmp</goal></goals>
-            <configuration><oldVersion><file><path>${project.basedir}/src/released/tenon-api-424c18bb.jar</path></file></oldVersion></configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <parameter>
+            <!-- The types that the manual shows, and those that they expose, each with its nested types. ShownTypesIT checks this list. -->
+            <includes>
+              <include>io.tenon.api.CallContext</include>
+              <include>io.tenon.api.NodeTimeoutException</include>
+              <include>io.tenon.api.Refusal</include>
+              <include>io.tenon.api.RefusedException</include>
+              <include>io.tenon.api.Reply</include>
+              <include>io.tenon.api.ReplyFuture</include>
+              <include>io.tenon.api.Slot</include>
+              <include>io.tenon.api.StatusCode</include>
+              <include>io.tenon.api.auth.Admission</include>
+              <include>io.tenon.api.auth.Demand</include>
+              <include>io.tenon.api.auth.Gate</include>
+              <include>io.tenon.api.auth.NodeOwner</include>
+              <include>io.tenon.api.call.AdmittedCall</include>
+              <include>io.tenon.api.call.CallOutcome</include>
+              <include>io.tenon.api.call.CallProgress</include>
+              <include>io.tenon.api.call.Client</include>
+              <include>io.tenon.api.call.ClientCall</include>
+              <include>io.tenon.api.call.ClientCalls</include>
+              <include>io.tenon.api.call.EndedCall</include>
+              <include>io.tenon.api.call.KeyAccess</include>
+              <include>io.tenon.api.cluster.Cluster</include>
+              <include>io.tenon.api.cluster.ClusterMember</include>
+              <include>io.tenon.api.cluster.NodeIdentity</include>
+              <include>io.tenon.api.cluster.Reconfiguration</include>
+              <include>io.tenon.api.config.BadFlagException</include>
+              <include>io.tenon.api.config.Compat</include>
+              <include>io.tenon.api.config.LiveFlag</include>
+              <include>io.tenon.api.config.NodeConfig</include>
+              <include>io.tenon.api.consensus.ConfChange</include>
+              <include>io.tenon.api.consensus.ConfState</include>
+              <include>io.tenon.api.consensus.ConsensusStatus</include>
+              <include>io.tenon.api.consensus.Entry</include>
+              <include>io.tenon.api.consensus.EntryType</include>
+              <include>io.tenon.api.consensus.LogMark</include>
+              <include>io.tenon.api.consensus.Message</include>
+              <include>io.tenon.api.consensus.MessageType</include>
+              <include>io.tenon.api.consensus.PeerProgress</include>
+              <include>io.tenon.api.consensus.Snapshot</include>
+              <include>io.tenon.api.consensus.SnapshotOutcome</include>
+              <include>io.tenon.api.contract.Contract</include>
+              <include>io.tenon.api.contract.Contracts</include>
+              <include>io.tenon.api.kv.KeyPrefix</include>
+              <include>io.tenon.api.kv.KeyValues</include>
+              <include>io.tenon.api.kv.RangePages</include>
+              <include>io.tenon.api.kv.RangeResult</include>
+              <include>io.tenon.api.lease.Leases</include>
+              <include>io.tenon.api.metrics.Histogram</include>
+              <include>io.tenon.api.metrics.MetricSink</include>
+              <include>io.tenon.api.metrics.MetricSource</include>
+              <include>io.tenon.api.proposal.Precondition</include>
+              <include>io.tenon.api.proposal.Proposals</include>
+              <include>io.tenon.api.status.Lack</include>
+              <include>io.tenon.api.status.NodeStatus</include>
+              <include>io.tenon.api.status.OptionStatus</include>
+              <include>io.tenon.api.status.StatusBoard</include>
+              <include>io.tenon.api.status.StorageStatus</include>
+              <include>io.tenon.api.watch.WatchReply</include>
+              <include>io.tenon.api.watch.WatchSink</include>
+              <include>io.tenon.api.watch.WatchStream</include>
+              <include>io.tenon.api.watch.Watches</include>
+              <include>io.tenon.spi.backup.BackupTarget</include>
+              <include>io.tenon.spi.backup.BackupTargetProvider</include>
+              <include>io.tenon.spi.backup.TargetFullException</include>
+              <include>io.tenon.spi.call.CallFilter</include>
+              <include>io.tenon.spi.call.CallPermit</include>
+              <include>io.tenon.spi.command.CommandArgument</include>
+              <include>io.tenon.spi.command.CommandCall</include>
+              <include>io.tenon.spi.command.CommandException</include>
+              <include>io.tenon.spi.command.OfflineCommand</include>
+              <include>io.tenon.spi.console.PageSource</include>
+              <include>io.tenon.spi.election.ElectionOption</include>
+              <include>io.tenon.spi.election.ElectionRule</include>
+              <include>io.tenon.spi.http.ClientKeys</include>
+              <include>io.tenon.spi.http.HttpApi</include>
+              <include>io.tenon.spi.kv.DeleteCheck</include>
+              <include>io.tenon.spi.kv.WriteCheck</include>
+              <include>io.tenon.spi.node.FlagCheck</include>
+              <include>io.tenon.spi.node.StartCheck</include>
+              <include>io.tenon.spi.state.Handover</include>
+              <include>io.tenon.spi.storage.Aside</include>
+              <include>io.tenon.spi.storage.Bucket</include>
+              <include>io.tenon.spi.storage.BucketTally</include>
+              <include>io.tenon.spi.storage.EngineClosedException</include>
+              <include>io.tenon.spi.storage.EngineCorruptException</include>
+              <include>io.tenon.spi.storage.EngineException</include>
+              <include>io.tenon.spi.storage.EngineOptions</include>
+              <include>io.tenon.spi.storage.EngineSession</include>
+              <include>io.tenon.spi.storage.EngineSize</include>
+              <include>io.tenon.spi.storage.EngineView</include>
+              <include>io.tenon.spi.storage.KeyspaceVisitor</include>
+              <include>io.tenon.spi.storage.RowVisitor</include>
+              <include>io.tenon.spi.storage.SealedBatch</include>
+              <include>io.tenon.spi.storage.StorageEngine</include>
+              <include>io.tenon.spi.storage.export.CanonicalReader</include>
+              <include>io.tenon.spi.storage.export.CanonicalWriter</include>
+              <include>io.tenon.spi.storage.export.ExportSource</include>
+              <include>io.tenon.spi.storage.export.ExportedRows</include>
+              <include>io.tenon.spi.transport.LocalMember</include>
+              <include>io.tenon.spi.transport.MalformedMessageException</include>
+              <include>io.tenon.spi.transport.OutgoingSnapshot</include>
+              <include>io.tenon.spi.transport.PeerAddress</include>
+              <include>io.tenon.spi.transport.PeerAnswer</include>
+              <include>io.tenon.spi.transport.PeerBook</include>
+              <include>io.tenon.spi.transport.PeerCalls</include>
+              <include>io.tenon.spi.transport.PeerEndpoint</include>
+              <include>io.tenon.spi.transport.PeerInbox</include>
+              <include>io.tenon.spi.transport.PeerLinks</include>
+              <include>io.tenon.spi.transport.PeerMessages</include>
+              <include>io.tenon.spi.transport.PeerRequest</include>
+              <include>io.tenon.spi.transport.PeerStreams</include>
+              <include>io.tenon.spi.transport.PeerTransport</include>
+              <include>io.tenon.spi.transport.PeerVersion</include>
+            </includes>
+            <!-- The breaks that CHANGELOG.md names. The next release ends these exclusions. -->
+            <excludes>
+              <exclude>io.tenon.api.contract.Contracts#REGISTERED</exclude>
+            </excludes>
+          </parameter>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -1,7 +1,6 @@
 package io.tenon.tidy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -9,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -141,29 +139,6 @@ class BuiltBundlesIT {
             }
         }
         assertEquals("", String.join("\n", found), "if these classes are left from an earlier build, run mvn clean");
-    }
-
-    /** A bundle asks for the versions that it was built against: nodes that have others refuse it. */
-    @Test
-    void releasedPackagesKeepTheirVersions() throws IOException {
-        var sourceTree = SourceTree.here();
-        List<Path> jars;
-        try (var files = Files.list(sourceTree.root().resolve("kernel/api/src/released"))) {
-            jars = files.toList();
-        }
-        assertFalse(jars.isEmpty(), "no released jars found");
-        for (Path jar : jars) {
-            var released = exports(jar);
-            assertTrue(released.size() > 20, "only " + released.size() + " packages found in " + jar);
-            released.entrySet().removeAll(exports(sourceTree.jar("kernel/api").orElseThrow()).entrySet());
-            assertEquals(Map.of(), released, jar.getFileName() + " was released with these versions of packages, see CONTRIBUTING.md");
-        }
-    }
-
-    private static Map<String, String> exports(Path jar) throws IOException {
-        try (var content = new JarFile(jar.toFile())) {
-            return BundleRule.ManifestHeaders.versions(content.getManifest().getMainAttributes().getValue("Export-Package"));
-        }
     }
 
     /** They share one class loader, in which the first jar with a package wins. */

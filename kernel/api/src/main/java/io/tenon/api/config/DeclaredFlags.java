@@ -101,7 +101,7 @@ public final class DeclaredFlags {
         return Optional.ofNullable(table().owners.get(flag));
     }
 
-    /** True if any version of a bundle has the flag in this list. An older version may lack the line, but reads the flag nevertheless. */
+    /** True if any version of a bundle has the flag in this list. A deployed version may lack the line, and read the flag nevertheless. */
     public static boolean isListed(Setting list, String flag) {
         return table().versions.stream().anyMatch(version -> version.listed(list).contains(flag));
     }

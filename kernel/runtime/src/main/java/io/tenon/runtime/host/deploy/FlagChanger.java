@@ -95,7 +95,7 @@ record FlagChanger(Supervisor supervisor, PlanState state, LiveFlagRegistry live
         return new TreeSet<>(after.keySet().stream().filter(flag -> !after.get(flag).equals(before.get(flag))).toList());
     }
 
-    /** That of the version which runs. An older one may have none, although the installation's version has one. */
+    /** That of the version which runs. A deployed one may have none, although the installation's version has one. */
     private Optional<BundleFlags> declaration(Plan.Entry entry) {
         return supervisor.contents.current(entry.jar().symbolicName()).map(BundleJar::flags)
                 .orElseGet(() -> DeclaredFlags.bundles().stream().filter(flags -> flags.bundle().equals(entry.jar().name().text())).findFirst());
