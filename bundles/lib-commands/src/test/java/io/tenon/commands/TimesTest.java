@@ -9,7 +9,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code PastTimesTest} has the spellings of the releases. */
 class TimesTest {
     private static final ZonedDateTime NOW = ZonedDateTime.parse("2026-03-29T12:00:00+02:00[Europe/Berlin]");
 

@@ -56,15 +56,13 @@ class ProfileIT {
         Files.writeString(image.conf("profiles.conf"), Files.readString(image.conf("profiles.conf")) + """
 
                 [mine]
-                runtime
-                raft  cluster  lease  auth  mvcc  v2store  watch
+                @node
                 listener  api-grpc
                 storage-bolt
                 """);
         String log = TenonServer.logOfFailedStartFrom(image.home(), folder.resolve("node.etcd"), "--profile=mine");
         assertTrue(log.contains("profile mine is incomplete (" + image.conf("profiles.conf") + "): "), log);
-        assertTrue(log.contains("wal is missing: every node needs it"), log);
-        assertTrue(log.matches("(?s).*org\\.apache\\.felix\\.scr is missing: \\S+ needs the .* from it.*"), log);
+        assertTrue(log.contains("transport-http is missing: cluster needs the service io.tenon.spi.transport.PeerCalls from it"), log);
         assertFalse(log.contains("needs the package"), "libraries come by themselves: " + log);
         assertFalse(Files.exists(folder.resolve("node.etcd")), "nothing is on disk before the profile is whole");
     }
