@@ -17,9 +17,6 @@ import java.util.OptionalLong;
  */
 public record RestoreOptions(Optional<String> namespace, Optional<Selection> selection, Handling handling, Duration watch, Optional<ByteString> into,
                              OptionalLong inexactRevision, Leased leased) {
-    /** All keys under their own names, from an exact state, and no watch. */
-    public static final RestoreOptions ALL = new RestoreOptions(Optional.empty(), Optional.empty(), Handling.INTERPRETED, Duration.ZERO, Optional.empty(),
-            OptionalLong.empty(), Leased.LEAVE);
 
     /**
      * A key that a living lease holds, or would get back, may be a lock. A write would take it from its holder, or give it to a client that has released it.

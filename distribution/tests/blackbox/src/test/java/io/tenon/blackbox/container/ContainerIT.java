@@ -150,6 +150,7 @@ class ContainerIT {
             attributes.putValue("Bundle-ManifestVersion", "2");
             attributes.putValue("Bundle-SymbolicName", "io.tenon.lease");
             attributes.putValue("Bundle-Version", "99.0.0");
+            attributes.putValue("Require-Capability", bundle("io.tenon.lease").getHeaders().get("Require-Capability"));
             attributes.putValue("Bundle-Activator", "nobody.wrote.this");
             new JarOutputStream(Files.newOutputStream(broken), manifest).close();
             DeployOutcome outcome = slot(Deployments.class).update("io.tenon.lease", broken);

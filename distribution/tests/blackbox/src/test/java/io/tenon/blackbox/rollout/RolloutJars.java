@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.JarSigning;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 
 /** Writes signed jars into a folder. */
 public record RolloutJars(Path folder, JarSigning key) {
@@ -27,6 +30,17 @@ public record RolloutJars(Path folder, JarSigning key) {
     /** A bundle of the installation, with another version. */
     public Path patch(String bundle, String version) throws IOException {
         return key.signAs(shipped(bundle), version, Files.createTempFile(folder, bundle, ".jar"));
+    }
+
+    /** A bundle of the installation that says that it was built for Tenon 0.1. */
+    Path ofEarlierRelease(String bundle, String version) throws IOException {
+        Map<String, byte[]> entries = JarSigning.entriesOf(shipped(bundle));
+        Manifest manifest = new Manifest(new ByteArrayInputStream(entries.get(JarFile.MANIFEST_NAME)));
+        manifest.getMainAttributes().putValue("Require-Capability", "tenon.release;filter:=\"(version>=0.1.0)\"");
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        manifest.write(bytes);
+        entries.put(JarFile.MANIFEST_NAME, bytes.toByteArray());
+        return key.signAs(JarSigning.write(Files.createTempFile(folder, bundle, ".jar"), entries), version, Files.createTempFile(folder, bundle, ".jar"));
     }
 
     static Path shipped(String bundle) throws IOException {

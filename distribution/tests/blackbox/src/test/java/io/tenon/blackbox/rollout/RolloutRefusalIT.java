@@ -72,6 +72,7 @@ class RolloutRefusalIT {
             cluster.assertFailed(cluster.run("m1", "deploy " + jars.unsignedTrouble("3.0.0", Mistake.NONE) + NOW), "signed");
             cluster.assertFailed(cluster.run("m1", "deploy " + JarSigning.newKey("other").sign(jars.unsignedTrouble("3.0.0", Mistake.NONE)) + NOW), "CN=other");
             cluster.assertFailed(cluster.run("m1", "deploy " + jars.trouble("1.0.0", Mistake.NONE) + NOW), "replay");
+            cluster.assertFailed(cluster.run("m1", "deploy " + jars.ofEarlierRelease("lease", "99.0.0") + NOW), "it was built for Tenon 0.1");
             cluster.assertFailed(cluster.run("m1", "set " + FLAG + "=many" + NOW), FLAG);
             cluster.assertFailed(cluster.run("m1", "set peer-trusted-ca-file=/dev/null" + NOW), "peer-trusted-ca-file");
             cluster.assertFailed(cluster.run("m1", "set tenon-rollout=insecure" + NOW), "tenon-rollout");
