@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Pem {
     private static final Logger LOG = LoggerFactory.getLogger(Pem.class);
-    private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
+    /** A block begins its line, so that a comment mark before it counts, or it follows the previous block. A joined file has a byte order mark in between. */
+    private static final Pattern BLOCK = Pattern.compile("(?m)(?:^|\\G)[\\h\\ufeff]*+-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
     private static final Pattern BLANK = Pattern.compile("[\\h\\v]");
     private static final int MOST_BYTES = 64 << 20;
     private static final byte[] RSA = Der.sequence(Der.oid("1.2.840.113549.1.1.1"), Der.value(0x05));
@@ -218,9 +219,9 @@ public final class Pem {
         return blocks(text(content));
     }
 
-    /** Blocks are ASCII, which UTF-16 only pads with zeros, so the encoding of the file does not matter. */
+    /** The byte order mark of UTF-16 consists of 0xfe and 0xff, which never occur in UTF-8. */
     private static String text(byte[] content) {
-        return new String(content, StandardCharsets.UTF_8).replace("\0", "");
+        return new String(content, content.length > 1 && (content[0] & content[1] & 0xfe) == 0xfe ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
     }
 
     private static byte[] read(Path file) throws IOException {

@@ -48,7 +48,7 @@ class PemTest {
     @Test
     void bytesOutsideOfBlocksAreIgnored() throws IOException {
         String parameters = Pem.format("EC PARAMETERS", Der.oid("1.3.132.0.35"));
-        Path file = Files.writeString(folder.resolve("key.pem"), "\u00ff\u00fe\0M\u00fcller\u00e4\n" + parameters + Files.readString(made.key()) + "\u00c3",
+        Path file = Files.writeString(folder.resolve("key.pem"), "\u00ff\0M\u00fcller\u00e4\n" + parameters + Files.readString(made.key()) + "\u00c3",
                 ISO_8859_1);
         assertEquals(Pem.privateKey(made.key()), Pem.privateKey(file));
     }
@@ -62,8 +62,21 @@ class PemTest {
     @Test
     void certificateThatIsCommentedOutIsSkipped() throws IOException {
         String certificate = Files.readString(made.certificate());
-        Path file = Files.writeString(folder.resolve("two.pem"), certificate.replaceAll("(?m)^", "# ") + certificate);
-        assertEquals(Pem.certificates(made.certificate()), Pem.certificates(file));
+        for (String comment : List.of(certificate.replaceAll("(?m)^", "# "), "#" + certificate, "# old: " + certificate.replace("\n", "") + "\n")) {
+            Path file = Files.writeString(folder.resolve("two.pem"), comment + certificate);
+            assertEquals(Pem.certificates(made.certificate()), Pem.certificates(file), comment);
+        }
+    }
+
+    @Test
+    void joinedFilesNeedNoLineEndBetweenThem() throws IOException {
+        String certificate = "\ufeff" + Files.readString(made.certificate());
+        assertEquals(3, Pem.blocks(certificate.strip() + certificate + certificate).size());
+    }
+
+    @Test
+    void utf16WithoutAMarkIsNotGuessed() throws IOException {
+        assertEquals(List.of(), Pem.blocks(Files.readString(made.certificate()).getBytes(StandardCharsets.UTF_16LE)));
     }
 
     @Test

@@ -117,7 +117,7 @@ public final class YamlReader {
             return "is not indented like the lines above it, or something is missing before it";
         }
         boolean isAlias = problem.startsWith("found undefined alias") || String.valueOf(malformed.getContext()).endsWith("alias");
-        return isAlias ? "has an alias without an anchor; put a value that begins with * in quotes" : "is not YAML: " + problem;
+        return isAlias ? "has an alias without an anchor; put a value that begins with * in quotes" : "is not YAML: " + problem.replace("\0", "");
     }
 
     private void checkEvents(Iterable<Event> events) throws YamlException {

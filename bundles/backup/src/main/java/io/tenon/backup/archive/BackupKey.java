@@ -56,7 +56,8 @@ public final class BackupKey {
         try {
             text = SmallTextFile.decode(content).replaceAll("[\\s\\p{Z}\\p{Cf}]", "");
         } catch (SmallTextFile.EncodingException malformed) {
-            throw new IOException("the key file " + file + " has neither 32 random bytes nor text: it " + malformed.getMessage(), malformed);
+            // The advice to save the file in UTF-8 would destroy a binary key.
+            throw new IOException(notAKey(file) + ". It has " + Files.size(file) + " bytes, which are no text in UTF-8; a line end counts too", malformed);
         }
         if (text.matches("[0-9a-fA-F]{64}")) {
             return new BackupKey(HexFormat.of().parseHex(text));
@@ -64,8 +65,11 @@ public final class BackupKey {
         if (text.matches("[-\\w+/]{43}=?")) {
             return new BackupKey(Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')));
         }
-        throw new IOException("the key file " + file + " must have 32 random bytes, as they are or in hexadecimal or Base64; "
-                + "\"openssl rand -hex 32\" makes a key");
+        throw new IOException(notAKey(file) + "; \"openssl rand -hex 32\" makes a key");
+    }
+
+    private static String notAKey(Path file) {
+        return "the key file " + file + " must have 32 random bytes, as they are or in hexadecimal or Base64";
     }
 
     /** Names the key without revealing it. */

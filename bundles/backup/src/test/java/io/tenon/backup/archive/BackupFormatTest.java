@@ -82,6 +82,12 @@ class BackupFormatTest {
     }
 
     @Test
+    void binaryKeyWithALineEndIsRefusedWithItsSize() {
+        String message = assertThrows(IOException.class, () -> key(HexFormat.of().parseHex("c3".repeat(32) + "0a"))).getMessage();
+        assertTrue(message.contains("must have 32 random bytes") && message.contains("has 33 bytes") && !message.contains("save"), message);
+    }
+
+    @Test
     void passwordIsNoKeyAndIsNotRepeated() {
         assertFalse(assertThrows(IOException.class, () -> key("hunter2\n".getBytes(StandardCharsets.UTF_8))).getMessage().contains("hunter2"));
     }

@@ -64,12 +64,12 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
     static RolloutArguments parse(List<String> words) {
         List<String> rest = new ArrayList<>(words);
         OptionalInt place = IntStream.range(0, words.size())
-                .filter(at -> !words.get(at).startsWith("-") && (at == 0 || !WITH_VALUE.contains(words.get(at - 1)))).findFirst();
+                .filter(at -> !isOption(words.get(at).split("=", 2)[0]) && (at == 0 || !WITH_VALUE.contains(words.get(at - 1)))).findFirst();
         String first = place.isPresent() ? rest.remove(place.getAsInt()) : Form.STATUS.word();
         Form form = Form.of(first).orElseThrow(() -> unknown(first));
         CommandSpec spec = CommandSpec.create();
         form.options().forEach(name -> spec.addOption(OptionSpec.builder(name).arity(WITH_VALUE.contains(name) ? "1" : "0")
-                .type(name.equals(WITHOUT) ? String[].class : WITH_VALUE.contains(name) ? String.class : boolean.class).build()));
+                .type(name.equals(WITHOUT) ? String[].class : WITH_VALUE.contains(name) ? String.class : boolean[].class).build()));
         switch (form) {
             case STATUS, HISTORY, EXPORT, WAIT, CANCEL, UNDO -> { }
             case STORAGE, APPLY -> spec.addPositional(PositionalParamSpec.builder().index("0").type(String.class).build());
@@ -94,10 +94,19 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
                 }
                 options.put(option.longestName(), values);
             }
-            return new RolloutArguments(form, spec.positionalParameters().stream().flatMap(all -> all.originalStringValues().stream()).toList(), options);
+            List<String> operands = spec.positionalParameters().stream().flatMap(all -> all.originalStringValues().stream()).toList();
+            if (operands.contains(ALL)) {
+                throw unknown(ALL);
+            }
+            return new RolloutArguments(form, operands, options);
         } catch (ParameterException wrong) {
             throw new IllegalArgumentException(wrong.getMessage().replace(" (PARAM)", ""), wrong);
         }
+    }
+
+    /** The word after any other option may be a secret, and is never taken for the form. */
+    private static boolean isOption(String word) {
+        return Stream.of(Form.values()).anyMatch(form -> form.options().contains(word));
     }
 
     /** The part after an equals sign may be a secret. */

@@ -257,6 +257,7 @@ class RolloutCommandTest {
             start                           | start what?
             undo --member m1                | does not know --member
             undo 3                          | does not know 3
+            reset --all                     | does not know --all
             undo                            | the history has no rollout to undo
             set log-level                   | set takes words of the form FLAG=VALUE
             set log-level=a log-level=b     | log-level is given twice
@@ -273,11 +274,17 @@ class RolloutCommandTest {
     @ValueSource(strings = {"set discovery-password=hunter2", "set --discovery-password hunter2 --yes", "set discovery-pasword=hunter2",
         "set log-level=info discovery-password hunter2", "discovery-password=hunter2", "sett discovery-password hunter2",
         "set tenon-backup-url=s3://key:hunter2@bucket", "reset discovery-password=hunter2", "set 'discovery-password=hunter2'",
-        "set log-level=info --member --discovery-password=hunter2", "start api-v2 --discovery-password=hunter2"})
+        "set log-level=info --member --discovery-password=hunter2", "start api-v2 --discovery-password=hunter2", "--discovery-password hunter2 set"})
     void secretIsNeitherSentNorQuotedNorAudited(String line) {
         assertFalse(failure(line).contains("hunter2"), () -> failure(line));
         assertEquals(List.of(), cluster.planned);
         assertFalse(command.withoutSecrets(List.of(line.split(" ", -1))).toString().contains("hunter2"));
+    }
+
+    @Test
+    void switchMayBeRepeated() throws InterruptedException {
+        run("--yes set log-level=warn --yes");
+        assertEquals(List.of("setting/log-level=warn"), choices());
     }
 
     @Test

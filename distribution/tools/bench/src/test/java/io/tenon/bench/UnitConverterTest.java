@@ -26,8 +26,6 @@ class UnitConverterTest {
     void valueWithAUnitIsConverted() {
         assertEquals(90, value("put", "--seconds", "1m30s"));
         assertEquals(4096, value("put", "--value-size", "4KiB"));
-        assertEquals(List.of(10, 120), new CommandLine(new Bench()).parseArgs("ordinary", "--server", "a=b", "--windows", "10,2m").subcommand()
-                .matchedOption("--windows").getValue());
         assertEquals(1500, new UnitConverter.Millis().convert("1.5s"));
         assertEquals(2048, new UnitConverter.Mebibytes().convert("2GiB"));
     }

@@ -59,7 +59,10 @@ final class RotatingFile extends OutputStream {
     private void rotate() throws IOException {
         bytes = 0;
         try {
-            Files.move(file, backup(Instant.now()));
+            // The file is missing if it could not be created after the last rotation, or was deleted.
+            if (Files.exists(file)) {
+                Files.move(file, backup(Instant.now()));
+            }
         } catch (IOException e) {
             out.write(JsonEncoder.line("warn", Instant.now(), RotatingFile.class.getName()).text("msg", "cannot rotate the log file")
                     .text("error", String.valueOf(e)).bytes());

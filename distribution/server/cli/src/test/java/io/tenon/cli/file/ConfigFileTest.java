@@ -177,6 +177,7 @@ class ConfigFileTest {
 
     @Test
     void errorsNameFileLineAndCause() {
+        assertRefused("f.yml: line 1: is not YAML: found unknown escape character (0)", "name: \"\\");
         assertRefused("f.yml: line 2: is not YAML: mapping values are not allowed here", "name: a\nb: c: d\n");
         assertRefused("f.yml: line 2: heartbeat-interval: \"abc\" is not a whole number from 0 on; write digits without a unit",
                 "name: a\nheartbeat-interval: abc");

@@ -62,6 +62,17 @@ class RotatingFileTest {
     }
 
     @Test
+    void missingFileIsCreatedAtTheNextRotation() throws IOException {
+        Path file = folder.resolve("etcd.log");
+        try (RotatingFile log = new RotatingFile(file, rotation(0, false))) {
+            log.write(new byte[3 * LINE_BYTES]);
+            Files.delete(file);
+            log.write(new byte[LINE_BYTES]);
+        }
+        assertEquals(LINE_BYTES, Files.size(file));
+    }
+
+    @Test
     void newestBackupsAreKeptAndCompressed() throws Exception {
         write(rotation(2, true), 15);
         assertEquals(3, names().size(), names()::toString);
