@@ -33,8 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ArchiveRollbackIT extends UpgradeStory {
     private static final List<String> ENGINES = List.of("mvstore", "rocksdb", "bolt");
-    /** The version of the fixes of bundles that the operator has deployed on the previous release. */
+    /** The operator keeps this fix of {@code lease} on the previous release. The upgrade ends that choice. */
     private static final String FIX = PreviousRelease.VERSION + ".fix1";
+    /** The cluster's choice for {@code watch}. No release supersedes it, but it runs only on the release that it was built for. */
+    private static final String OWN_VERSION = "99.0.0";
 
     @TempDir
     private Path folder;
@@ -102,7 +104,7 @@ class ArchiveRollbackIT extends UpgradeStory {
         List<String> back = blocks("Going back on hosts", 2);
         try (WriteLoad load = new WriteLoad(arguments -> etcdctl(arguments.toArray(String[]::new)))) {
             makeChoices();
-            assertChoicesHold("200", PreviousRelease.VERSION, FIX);
+            assertChoicesHold("200", PreviousRelease.VERSION, OWN_VERSION, FIX);
             deleteAndCompact("/before/");
             String status = run(upgrade.getFirst().replace("https://10.0.0.1:2379", hosts.getFirst().clientUrl()));
             String leader = find("\\| (https://\\S+) .* true \\|", status);
@@ -110,7 +112,7 @@ class ArchiveRollbackIT extends UpgradeStory {
             assertAllRun(Packages.VERSION);
             assertHashesAgree(run(upgrade.getLast()));
             assertUndoneFromTheBin("/before/");
-            assertChoicesHold("200", Packages.VERSION, Packages.VERSION);
+            assertChoicesHold("200", Packages.VERSION, Packages.VERSION, Packages.VERSION);
             rollOut("set max-txn-ops=300");
             deleteAndCompact("/upgraded/");
             // The previous release then has to recover from a base that this build has written.
@@ -120,7 +122,7 @@ class ArchiveRollbackIT extends UpgradeStory {
             awaitTransports(hosts.get(1), Map.of("mvstore", "zstd", "bolt", "zstd"));
             changeEach(hosts.subList(1, 3), back, load);
             assertAllRun(PreviousRelease.VERSION);
-            assertChoicesHold("300", PreviousRelease.VERSION, PreviousRelease.VERSION);
+            assertChoicesHold("300", PreviousRelease.VERSION, OWN_VERSION, PreviousRelease.VERSION);
             assertHashesAgree(run(upgrade.getLast()));
             assertUndoneFromTheBin("/upgraded/");
             load.assertNothingIsLost();
@@ -137,9 +139,9 @@ class ArchiveRollbackIT extends UpgradeStory {
         try (WriteLoad load = new WriteLoad(arguments -> etcdctl(arguments.toArray(String[]::new)))) {
             changeEach(hosts, upgrade.subList(1, 3), load);
             assertAllRun(Packages.VERSION);
-            assertChoicesHold("300", Packages.VERSION, Packages.VERSION);
+            assertChoicesHold("300", Packages.VERSION, Packages.VERSION, Packages.VERSION);
             rollOut("undo");
-            assertChoicesHold("200", Packages.VERSION, Packages.VERSION);
+            assertChoicesHold("200", Packages.VERSION, Packages.VERSION, Packages.VERSION);
             assertHashesAgree(run(upgrade.getLast()));
             load.assertNothingIsLost();
             assertEquals(List.of(), load.failures());
@@ -157,16 +159,16 @@ class ArchiveRollbackIT extends UpgradeStory {
 
     private void makeChoices() throws IOException {
         rollOut("set max-txn-ops=200");
-        rollOut("deploy " + patch("watch"));
+        rollOut("deploy " + patch("watch", OWN_VERSION));
         rollOut("start transport-zstd");
         tenon("shell", "-c", "config set quota-backend-bytes=1GiB --keep").ok();
-        tenon("shell", "-c", "update lease " + patch("lease") + " --keep").ok();
+        tenon("shell", "-c", "update lease " + patch("lease", FIX) + " --keep").ok();
         tenon("shell", "-c", "stop console --keep").ok();
     }
 
-    private Path patch(String bundle) throws IOException {
+    private Path patch(String bundle, String version) throws IOException {
         Path shipped = hosts.getFirst().root().resolve("opt/tenon/bundles/3-state/tenon-" + bundle + "-" + PreviousRelease.VERSION + ".jar");
-        return key.signAs(shipped, FIX, Files.createTempFile(folder, bundle, ".jar"));
+        return key.signAs(shipped, version, Files.createTempFile(folder, bundle, ".jar"));
     }
 
     /** Each member first has to learn that the others are ready. */
@@ -176,10 +178,9 @@ class ArchiveRollbackIT extends UpgradeStory {
         tenon("shell", "-c", "rollout " + change + " --yes --observe 1s").ok();
     }
 
-    /** @param fixed the version of the two bundles for which the operator has deployed a fix */
-    private void assertChoicesHold(String maxTxnOps, String version, String fixed) {
-        awaitEffects(hosts.getFirst(), new Effects(maxTxnOps, fixed, version, "1073741824", fixed, ""));
-        hosts.subList(1, 3).forEach(host -> awaitEffects(host, new Effects(maxTxnOps, fixed, version, "0", version, version)));
+    private void assertChoicesHold(String maxTxnOps, String version, String watch, String lease) {
+        awaitEffects(hosts.getFirst(), new Effects(maxTxnOps, watch, version, "1073741824", lease, ""));
+        hosts.subList(1, 3).forEach(host -> awaitEffects(host, new Effects(maxTxnOps, watch, version, "0", version, version)));
         awaitTransports(hosts.get(1), Map.of("mvstore", "zstd", "bolt", "zstd"));
     }
 

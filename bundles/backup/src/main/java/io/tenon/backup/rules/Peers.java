@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The recent reports of the other members. A member without this bundle, or of an earlier version, sends none. */
+/** The recent reports of the other members. A member without this bundle sends none. */
 final class Peers {
     /** After this time without a report, the other members do the uploader's upkeep. */
     static final Duration REPORT_TIMEOUT = Duration.ofSeconds(8);

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Proposals that other members forwarded while this one transferred leadership, or knew no leader; etcd loses them. They are offered again as soon as they can
  * be taken. One that names a term is for the leader of that term alone: it is logged if the transfer is given up, and otherwise its sender proposes it
- * again. One without a term, from Go etcd or an earlier version, is passed on to the next leader, unless it changes the members: only its
+ * again. One without a term, from Go etcd, is passed on to the next leader, unless it changes the members: only its
  * sender could check that again (ADR 46). A new leader also keeps a change of members until it has applied the entries of earlier leaders. Owned by the raft
  * loop.
  */

@@ -14,7 +14,7 @@ public record PeerView(long id, String name, boolean isLearner, Presence presenc
     /** Whether a member takes part in rollouts. */
     public enum Presence {
         PRESENT,
-        /** It runs etcd, an older Tenon, or a profile without this bundle. Rollouts leave it alone. */
+        /** It runs etcd, or a profile without this bundle. Rollouts leave it alone. */
         FOREIGN,
         /** It answers, but {@code --tenon-rollout} of either side allows no exchange of choices. */
         REFUSING,

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The byte streams of other bundles. A stream begins as a request with the headers of a Raft stream, and becomes a plain connection by an HTTP upgrade
- * (RFC 9110, section 7.8). etcd and earlier versions of Tenon do not know the path, and answer 404. Thread-safe.
+ * (RFC 9110, section 7.8). etcd does not know the path, and answers 404. Thread-safe.
  */
 final class HttpStreams {
     /** The name of the protocol follows. */

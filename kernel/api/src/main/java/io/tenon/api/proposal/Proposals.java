@@ -14,7 +14,7 @@ public interface Proposals {
      *
      * @param request exactly one body; a header, if there is one, names user and auth revision
      * @param reply   called on the apply loop
-     * @param <T>     the response message that belongs to the body
+     * @param <T>     the response message that belongs to the body; for the revocation of a lease, a {@code Leases.Revocation}
      */
     <T> void propose(InternalRaftRequest request, Reply<T> reply);
 

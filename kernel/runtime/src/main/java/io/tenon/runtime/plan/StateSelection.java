@@ -230,9 +230,7 @@ final class StateSelection {
     }
 
     private Importance importance(BundleJar jar) {
-        // An API imports that package too, to describe its calls to the filters.
         boolean filtersByFlag = request.started().containsKey(jar.name().text()) && jar.manifest().needs().contains(BundleJar.CALL_FILTERS)
-                && jar.manifest().header(BundleManifest.STARTS_WITH).isEmpty()
                 && in.installation().levels().getOrDefault(jar.symbolicName(), 0) <= Installation.NODE_LEVEL;
         boolean protects = jar.guards() || filtersByFlag || comparesFirst(jar) || declared(jar)
                 .filter(flags -> flags.isOn(BundleFlags.Setting.HOLDS_START) || flags.setting(BundleFlags.Setting.MANAGES_MEMBERS_WITH).isPresent())
