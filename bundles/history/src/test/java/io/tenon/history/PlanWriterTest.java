@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.RefusedException;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.RestoreListener;
@@ -308,7 +307,7 @@ class PlanWriterTest {
         Write deletion = Write.deletion(item("a", Outcome.OVERWRITE), keyspace.put("a", "bad"));
         write(deletion);
         assertEquals(List.of("-a"), keyspace.revisions);
-        assertThrows(RefusedException.class, deletion.value()::get);
+        assertThrows(IllegalStateException.class, deletion.value()::get);
     }
 
     @Test
