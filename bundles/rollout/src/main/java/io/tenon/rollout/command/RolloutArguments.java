@@ -69,7 +69,7 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
         Form form = Form.of(first).orElseThrow(() -> unknown(first));
         CommandSpec spec = CommandSpec.create();
         form.options().forEach(name -> spec.addOption(OptionSpec.builder(name).arity(WITH_VALUE.contains(name) ? "1" : "0")
-                .type(name.equals(WITHOUT) ? String[].class : WITH_VALUE.contains(name) ? String.class : boolean[].class).build()));
+                .type(name.equals(WITHOUT) ? String[].class : WITH_VALUE.contains(name) ? String.class : boolean.class).build()));
         switch (form) {
             case STATUS, HISTORY, EXPORT, WAIT, CANCEL, UNDO -> { }
             case STORAGE, APPLY -> spec.addPositional(PositionalParamSpec.builder().index("0").type(String.class).build());
@@ -77,7 +77,7 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
         }
         // A flag may be named with its hyphens, and its value may begin with "@". No word ends the options, so "--yes" and "--member" are never operands.
         spec.parser().unmatchedOptionsArePositionalParams(form == Form.SET || form == Form.RESET).expandAtFiles(false).endOfOptionsDelimiter("\0")
-                .unmatchedArgumentsAllowed(true);
+                .unmatchedArgumentsAllowed(true).overwrittenOptionsAllowed(true);
         try {
             ParseResult parsed = new CommandLine(spec).parseArgs(rest.toArray(String[]::new));
             if (!parsed.unmatched().isEmpty()) {
@@ -91,6 +91,8 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
                 // An empty member would mean all members, and a flag in the place of a value may have a secret.
                 if (values.stream().anyMatch(value -> value.isEmpty() || value.startsWith("--"))) {
                     throw new IllegalArgumentException(option.longestName() + " needs a value");
+                } else if (values.size() > 1 && !option.longestName().equals(WITHOUT)) {
+                    throw new IllegalArgumentException(option.longestName() + " is given twice");
                 }
                 options.put(option.longestName(), values);
             }

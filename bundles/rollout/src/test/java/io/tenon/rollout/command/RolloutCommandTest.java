@@ -249,6 +249,7 @@ class RolloutCommandTest {
             start api-v2 --without m1,m9    | there is no member m9
             start api-v2 --observe 0        | --observe takes a duration from 1s to 1h
             start api-v2 --member --yes     | Expected parameter for option '--member'
+            start api-v2 --member m1 --member m2 | --member is given twice
             start api-v2 --member=          | --member needs a value
             start api-v2 --yes=false        | option '--yes' should be specified without
             start @pom.xml                  | there is no bundle @pom.xml

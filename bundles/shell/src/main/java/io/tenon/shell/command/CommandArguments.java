@@ -51,7 +51,7 @@ public final class CommandArguments {
 
         /** Unknown options become operands, because a command of another bundle reads its own. No word names a file of arguments or ends the options. */
         private ParseResult parse(List<?> words) {
-            CommandSpec spec = CommandSpec.create().addOption(OptionSpec.builder(Command.JSON).arity("0").type(boolean[].class).build());
+            CommandSpec spec = CommandSpec.create().addOption(OptionSpec.builder(Command.JSON).arity("0").build());
             for (String option : options) {
                 String arity = option.endsWith("...") ? "1..*" : option.contains(" ") ? "1" : "0";
                 spec.addOption(OptionSpec.builder(nameOf(option)).arity(arity).type(arity.equals("0") ? boolean.class : String[].class).build());

@@ -93,11 +93,6 @@ class CommandArgumentsTest {
     }
 
     @Test
-    void jsonMayBeRepeated() {
-        assertEquals(List.of("a", "--json"), arguments("--json", "a", "--json").all());
-    }
-
-    @Test
     void optionOfAnotherFormIsRefused() {
         assertEquals("tenon:storage: does not know --yes; help storage tells more", complaint(() -> arguments("--yes").end()));
     }
