@@ -116,6 +116,9 @@ public final class YamlReader {
         if (problem.startsWith("expected <block end>")) {
             return "is not indented like the lines above it, or something is missing before it";
         }
+        if (problem.startsWith("found character '@'")) {
+            return "has a character that YAML reserves; put a value that begins with @ in quotes";
+        }
         boolean isAlias = problem.startsWith("found undefined alias") || String.valueOf(malformed.getContext()).endsWith("alias");
         return isAlias ? "has an alias without an anchor; put a value that begins with * in quotes" : "is not YAML: " + problem.replace("\0", "");
     }

@@ -277,7 +277,7 @@ public final class SignedJars {
         Optional<Shipped> shipped = installed().find(jar.name().symbolicName()).filter(bundle -> supersedes(bundle, jar.value()));
         if (shipped.isPresent()) {
             throw new CodeRefusedException(label + " is not newer than the installation's " + shipped.get().version()
-                    + "; raise its Bundle-Version, and sign it again");
+                    + "; build it against this release with a higher Bundle-Version, and sign it again");
         }
         Optional<Adoption> adoption;
         try {

@@ -8,6 +8,7 @@ import io.tenon.yaml.YamlNode;
 import io.tenon.yaml.YamlNode.Entry;
 import io.tenon.yaml.YamlNode.Mapping;
 import io.tenon.yaml.YamlNode.Scalar;
+import io.tenon.yaml.YamlNode.Sequence;
 import io.tenon.yaml.YamlReader;
 import io.tenon.yaml.YamlWriter;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The file of {@code rollout export} and {@code rollout apply}. A message names the line, and quotes no value. */
@@ -142,13 +144,21 @@ final class ChoicesYaml {
     }
 
     private void readChoice(ChoiceSubject subject, String member, Entry entry) {
-        if (!(entry.value() instanceof Scalar value)) {
-            throw refusal(entry.line(), subject + " takes one value, not a list or a section; separate the items of a list by commas");
-        } else if (value.isNull()) {
-            throw refusal(entry.line(), subject + " has no value; write \"\" for an empty one, or remove the line");
-        } else if (choices.size() == ClusterChoices.MAX_ENTRIES) {
+        if (choices.size() == ClusterChoices.MAX_ENTRIES) {
             throw refusal(entry.line(), "a cluster can have " + ClusterChoices.MAX_ENTRIES + " choices");
         }
-        choices.add(new FileChoice(subject, member, value.text(), entry.line()));
+        // As in the configuration file, a flag may have a list in the place of a comma-separated text.
+        List<YamlNode> items = subject.kind() == Kind.SETTING && entry.value() instanceof Sequence list ? list.items() : List.of(entry.value());
+        String value = items.stream().map(item -> text(subject, item, entry.line())).collect(Collectors.joining(","));
+        choices.add(new FileChoice(subject, member, value, entry.line()));
+    }
+
+    private String text(ChoiceSubject subject, YamlNode node, int line) {
+        if (!(node instanceof Scalar value)) {
+            throw refusal(line, subject + " has a list or a section where one value should be");
+        } else if (value.isNull()) {
+            throw refusal(line, subject + " has no value; write \"\" for an empty one, or remove the line");
+        }
+        return value.text();
     }
 }

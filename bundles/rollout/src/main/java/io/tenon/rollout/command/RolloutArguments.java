@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -101,6 +102,8 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
                 throw unknown(ALL);
             }
             return new RolloutArguments(form, operands, options);
+        } catch (MissingParameterException missing) {
+            throw new IllegalArgumentException(((OptionSpec) missing.getMissing().getFirst()).longestName() + " needs a value", missing);
         } catch (ParameterException wrong) {
             throw new IllegalArgumentException(wrong.getMessage().replace(" (PARAM)", ""), wrong);
         }

@@ -21,7 +21,7 @@ public record MemberParts(MemberValues values, MemberPolicy policy, EngineChange
         // A refusal, unlike a failed update, does not keep a member from starting.
         Optional<String> misfit = values.choices().misfit(jar.file());
         if (misfit.isPresent()) {
-            throw new CodeRefusedException(bundle + " " + value.version() + " " + misfit.get() + "; 'rollout reset " + bundle + "' ends such a choice");
+            throw new CodeRefusedException(bundle + " " + value.version() + " " + misfit.get() + "; 'rollout reset " + bundle + " --yes' ends such a choice");
         }
         // Locks go by the name in the choice.
         if (!jar.name().text().equals(bundle)) {

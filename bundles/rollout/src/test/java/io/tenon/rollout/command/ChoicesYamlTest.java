@@ -67,6 +67,12 @@ class ChoicesYamlTest {
         assertEquals(ClusterChoices.NONE, read(ChoicesYaml.write(ClusterChoices.NONE)));
     }
 
+    @Test
+    void listOfASettingIsJoinedByCommas() throws IOException {
+        assertEquals(new ClusterChoices(List.of(new Entry(ChoiceSubject.setting("tenon-protect"), "", "/a,/b"))),
+                read("settings:\n  tenon-protect:\n    - /a\n    - /b\n".getBytes(StandardCharsets.UTF_8)));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void fileOfAWindowsEditorIsRead(String charset) throws IOException {
@@ -81,7 +87,8 @@ class ChoicesYamlTest {
             members:;  m1:;    members: {}       | 3 | unknown key members
             settings:;  a: b;  --a: c            | 3 | --a is given twice
             storage: bolt;storage: bolt          | 2 | storage is given twice
-            settings:;  a:;    - b               | 2 | takes one value
+            settings:;  a:;    - [b]             | 2 | where one value should be
+            storage: [bolt]                      | 1 | where one value should be
             settings:;  a:;  b: c                | 2 | --a has no value
             settings:;  - a                      | 2 | settings has to consist of lines
             settings:;  password=secret          | 2 | settings has to consist of lines

@@ -248,7 +248,8 @@ class RolloutCommandTest {
             start api-v2 --member m9        | there is no member m9; the members are m1, m2, m3
             start api-v2 --without m1,m9    | there is no member m9
             start api-v2 --observe 0        | --observe takes a duration from 1s to 1h
-            start api-v2 --member --yes     | Expected parameter for option '--member'
+            start api-v2 --member --yes     | --member needs a value
+            storage                         | storage what?
             start api-v2 --member m1 --member m2 | --member is given twice
             start api-v2 --member=          | --member needs a value
             start api-v2 --yes=false        | option '--yes' should be specified without

@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.felix.service.command.CommandSession;
 import picocli.CommandLine;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -82,6 +83,8 @@ public final class CommandArguments {
                     throw complaint(option.longestName() + " is given twice");
                 }
             }
+        } catch (MissingParameterException missing) {
+            throw complaint(((OptionSpec) missing.getMissing().getFirst()).longestName() + " needs a value");
         } catch (ParameterException wrong) {
             throw complaint(wrong.getMessage().replace(" (PARAM)", ""));
         }

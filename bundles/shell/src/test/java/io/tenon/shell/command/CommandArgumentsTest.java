@@ -100,7 +100,7 @@ class CommandArgumentsTest {
     @Test
     void errorIsOneLineWithCommandName() {
         assertEquals("tenon:storage: does not know --wiat; help storage tells more", complaint(() -> arguments("--wiat").end()));
-        assertEquals("tenon:storage: Missing required parameter for option '--rate'; help storage tells more",
+        assertEquals("tenon:storage: --rate needs a value; help storage tells more",
                 complaint(() -> arguments("--rate").number("--rate")));
         assertEquals("tenon:storage: --rate takes a number, not fast; help storage tells more",
                 complaint(() -> arguments("--rate", "fast").number("--rate")));

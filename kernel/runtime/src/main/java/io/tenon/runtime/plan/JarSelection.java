@@ -78,7 +78,7 @@ final class JarSelection {
         String unused = "the kept update to " + update.fact(Fact.NAME) + " " + update.fact(Fact.VERSION) + " is not used: ";
         Optional<Version> shipped = in.installation().find(update.subject()).map(BundleJar::version);
         if (shipped.filter(now -> !now.toString().equals(update.fact(Fact.BASE)) && now.compareTo(new Version(update.fact(Fact.VERSION))) >= 0).isPresent()) {
-            warn(update.subject(), unused + "the installation has " + shipped.get() + " now");
+            warn(update.subject(), unused + "the installation has " + shipped.get() + " now" + resetAdvice(update.fact(Fact.NAME)));
         } else {
             copy(update, JarSource.KEPT).ifPresentOrElse(this::select, () -> warn(update.subject(), unused + failure(update)));
         }
@@ -123,11 +123,16 @@ final class JarSelection {
                 .map(jar -> jar.from(source, choice.fact(Fact.FILE).isEmpty() ? jar.file() : Path.of(choice.fact(Fact.FILE))));
     }
 
+    private static String resetAdvice(String bundle) {
+        return "; remove the choice with 'choices reset " + bundle + "', or that of a cluster with 'rollout reset " + bundle + " --yes'";
+    }
+
     /** A jar of another release selects no version, but its bundle stays turned on: it may be a protection. */
     private void select(BundleJar jar) {
         Optional<String> misfit = in.installation().misfit(jar.manifest());
         if (misfit.isPresent()) {
-            warn(jar.symbolicName(), jar.text() + " from " + jar.file() + " " + misfit.get());
+            warn(jar.symbolicName(), jar.source() == JarSource.KEPT ? jar.text() + " " + misfit.get() + resetAdvice(jar.name().text())
+                    : jar.text() + " from " + jar.file() + " " + misfit.get());
         } else if (!in.installation().isKernelOrLibrary(jar.symbolicName())) {
             jars.put(jar.symbolicName(), jar);
         }

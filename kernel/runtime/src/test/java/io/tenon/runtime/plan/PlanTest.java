@@ -89,7 +89,8 @@ class PlanTest {
     void upgradeEndsAKeptUpdate() {
         node.update(jar("good", "lease", 4), KEPT);
         node.release = "4";
-        assertPlanned("lease", RUNNING, "the kept update to lease 4.0.0 is not used: the installation has 4.0.0 now");
+        assertPlanned("lease", RUNNING, "the kept update to lease 4.0.0 is not used: the installation has 4.0.0 now; remove the choice with "
+                + "'choices reset lease', or that of a cluster with 'rollout reset lease --yes'");
         assertEquals("", node.plan().digest("lease"));
     }
 

@@ -64,6 +64,7 @@ class SameYamlTest {
         CLEAN + "---\n# nothing\n---\n",
         "SECTION:\t# why\n  cert-file:\t'/zürich' \t\n  key-file: !!str 010",
         "{\n\t\"SECTION\": {\"cert-file\": \"\\/z\\u00fcrich\", \"key-file\": \"010\"}\n}",
+        "SECTION:\n  cert-file: [/zürich]\n  key-file:\n    - 010\n",
         "SECTION:\n  cert-file: >-\n    /zürich\n  key-file: |-\n    010\n",
         "SECTION:\n  <<: {cert-file: &number 010, key-file: *number}\n  cert-file: /zürich\n",
         "SECTION:\n  !!merge <<: [{cert-file: /zürich}, {cert-file: /other, key-file: 010}]\n"})
@@ -84,6 +85,7 @@ class SameYamlTest {
                 arguments(4, "begins with * in quotes", CLEAN + "  a: *\n", UTF_8),
                 arguments(4, "begins with * in quotes", CLEAN + "  a: *b\n", UTF_8),
                 arguments(4, "begins with ! in quotes", CLEAN + "  a: !b\n", UTF_8),
+                arguments(4, "begins with @ in quotes", CLEAN + "  a: @shell,top\n", UTF_8),
                 arguments(4, "has a tag", CLEAN + "  a: !!binary YQ==\n", UTF_8),
                 arguments(4, "is a template", CLEAN + "  a: {{ b }}\n", UTF_8),
                 arguments(4, "malformed escape sequence", CLEAN + "  a:\n   \"\\UFFFFFFFF\"", UTF_8),
