@@ -6,17 +6,13 @@ import io.tenon.api.Refusals;
 import io.tenon.api.StatusCode;
 import io.tenon.api.config.Compat;
 import io.tenon.mvcc.read.Ranges;
-import io.tenon.mvcc.read.Span;
 import io.tenon.wire.etcdserverpb.Compare;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
@@ -70,8 +66,8 @@ final class RequestChecks {
 
     void check(TxnRequest request) {
         check(request, mostOperations.getAsInt());
-        DuplicateKeyCheck.ofBranch(request.getSuccessList());
-        DuplicateKeyCheck.ofBranch(request.getFailureList());
+        DuplicateKeyCheck.check(request.getSuccessList());
+        DuplicateKeyCheck.check(request.getFailureList());
         // Such a transaction is logged, and the ports of etcd refuse it from 3.6 on.
         if (!compat.atLeast(Compat.V3_6) && hasRange(request, range -> range.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED) && !isReadOnly(request)) {
             throw Refusals.INVALID_SORT_OPTION.asException();
@@ -147,67 +143,5 @@ final class RequestChecks {
         return request.getSuccessCount() + request.getFailureCount() > 0
                 && request.getSuccessList().stream().allMatch(operation -> operation.getRequestRange().getSerializable())
                 && request.getFailureList().stream().allMatch(operation -> operation.getRequestRange().getSerializable());
-    }
-
-    /**
-     * The keys that one branch of a transaction puts and the ranges it deletes, nested transactions included. A key may be put once and not be
-     * deleted in the same branch; the two branches of a nested transaction exclude each other and may touch the same keys.
-     */
-    private static final class DuplicateKeyCheck {
-        private final Set<ByteString> puts = new HashSet<>();
-        private final List<Span> deletions = new ArrayList<>();
-
-        private DuplicateKeyCheck() {
-        }
-
-        /** @throws io.tenon.api.RefusedException a key is touched twice */
-        static DuplicateKeyCheck ofBranch(List<RequestOp> operations) {
-            DuplicateKeyCheck touched = new DuplicateKeyCheck();
-            for (RequestOp operation : operations) {
-                if (operation.hasRequestDeleteRange()) {
-                    touched.deletions.add(Span.of(operation.getRequestDeleteRange()));
-                }
-            }
-            for (RequestOp operation : operations) {
-                if (operation.hasRequestTxn()) {
-                    touched.addNested(operation.getRequestTxn());
-                }
-            }
-            for (RequestOp operation : operations) {
-                if (operation.hasRequestPut()) {
-                    touched.addPut(operation.getRequestPut().getKey(), Set.of());
-                }
-            }
-            return touched;
-        }
-
-        private void addNested(TxnRequest nested) {
-            DuplicateKeyCheck success = ofBranch(nested.getSuccessList());
-            DuplicateKeyCheck failure = ofBranch(nested.getFailureList());
-            // The puts so far are those of earlier nested transactions. etcd overlooks this order (ADR 57).
-            if (puts.stream().anyMatch(key -> success.deletes(key) || failure.deletes(key))) {
-                throw Refusals.DUPLICATE_KEY.asException();
-            }
-            success.puts.forEach(key -> addPut(key, Set.of()));
-            failure.puts.forEach(key -> addPut(key, success.puts));
-            deletions.addAll(success.deletions);
-            deletions.addAll(failure.deletions);
-        }
-
-        /** @param excluded keys whose put, if there is one, cannot happen together with this one */
-        private void addPut(ByteString key, Set<ByteString> excluded) {
-            boolean first = puts.add(key);
-            if (!first && !excluded.contains(key) || deletes(key)) {
-                throw Refusals.DUPLICATE_KEY.asException();
-            }
-        }
-
-        private boolean deletes(ByteString key) {
-            if (deletions.isEmpty()) {
-                return false;
-            }
-            byte[] bytes = key.toByteArray();
-            return deletions.stream().anyMatch(deletion -> deletion.contains(bytes));
-        }
     }
 }

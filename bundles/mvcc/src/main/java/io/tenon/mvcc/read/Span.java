@@ -41,6 +41,12 @@ public record Span(byte[] from, byte[] to, Kind kind) {
         return kind == Kind.KEY;
     }
 
+    /** The union with a span that is not empty, and whose first key is in this one. */
+    public Span join(Span later) {
+        boolean coversLater = later.isKey() || !isKey() && (to.length == 0 || later.to.length > 0 && Arrays.compareUnsigned(later.to, to) <= 0);
+        return coversLater ? this : new Span(from, later.to, Kind.RANGE);
+    }
+
     public boolean contains(byte[] key) {
         return isKey() ? Arrays.equals(from, key)
                 : Arrays.compareUnsigned(key, from) >= 0 && (to.length == 0 || Arrays.compareUnsigned(key, to) < 0);
