@@ -14,7 +14,7 @@ public final class HeadMemory {
     private final LongPredicate take;
     private final Runnable giveBack;
     private boolean held;
-    /** Requests so far whose head is complete. */
+    /** The requests that the connection had when it last waited for another one; -1 if it has waited within a request since. */
     private long requests;
     /** Bytes read since the last of them was answered. */
     private long bytes;
@@ -35,12 +35,12 @@ public final class HeadMemory {
 
     /** The parser has used all bytes and waits for more. False if there is no memory for the head that it has: the connection has to be closed. */
     public boolean mayWait(Connection connection) {
-        boolean inHead = connection != null && connection.getMessagesIn() == requests && SlowHeads.waitsForRequest(connection);
-        if (inHead) {
+        boolean isBetweenRequests = connection != null && SlowHeads.waitsForRequest(connection);
+        if (isBetweenRequests && connection.getMessagesIn() == requests) {
             held |= bytes > 0;
             return bytes == 0 || take.test(OBJECTS * bytes);
         }
-        requests = connection == null ? 0 : connection.getMessagesIn();
+        requests = connection == null ? 0 : isBetweenRequests ? connection.getMessagesIn() : -1;
         bytes = 0;
         release();
         return true;

@@ -44,6 +44,7 @@ public final class JettySetup {
         configuration.setRequestHeaderSize(MOST_HEADER_BYTES);
         // Paths that are not clean are redirected, not refused.
         configuration.setUriCompliance(UriCompliance.from(UriCompliance.AMBIGUOUS_VIOLATIONS));
+        configuration.addCustomizer(OpenRequest::mark);
         return configuration;
     }
 

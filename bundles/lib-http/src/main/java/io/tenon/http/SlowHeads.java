@@ -15,7 +15,7 @@ import org.eclipse.jetty.util.thread.Scheduler;
 
 /**
  * Closes HTTP/1.1 connections whose client takes too long for the head of a request. An idle timeout does not end a client that sends a byte now and then.
- * Looks at the counts that Jetty keeps for each connection, so requests cost nothing. Runs on the scheduler's thread.
+ * Looks at the counts that Jetty keeps for each connection, so requests need no timer. Runs on the scheduler's thread.
  */
 public final class SlowHeads {
     /** etcd's limit for the head of a request. */
@@ -70,9 +70,9 @@ public final class SlowHeads {
         waiting = still;
     }
 
-    /** False while a request is in progress. Its answer may have begun, as that of a watch: then the connection has no idle timeout. */
+    /** False while a request is in progress, also if its answer has begun. */
     public static boolean waitsForRequest(Connection connection) {
-        return connection.getMessagesIn() == connection.getMessagesOut() && connection.getEndPoint().getIdleTimeout() > 0;
+        return !OpenRequest.isOn(connection);
     }
 
     /** The connection that speaks HTTP, below TLS if there is any; null if it is not open yet, or a WebSocket now. */
