@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Pem {
     private static final Logger LOG = LoggerFactory.getLogger(Pem.class);
-    /** A block begins its line, so that a comment mark before it counts, or it follows the previous block. A joined file has a byte order mark in between. */
-    private static final Pattern BLOCK = Pattern.compile("(?m)(?:^|\\G)[\\h\\ufeff]*+-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
+    /** Matches a block, or a line that is a comment, so that no block begins in such a line. */
+    private static final Pattern BLOCK = Pattern.compile("(?m)^[\\h\\ufeff]*+(?:#|;|//).*|-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
     private static final Pattern BLANK = Pattern.compile("[\\h\\v]");
     private static final int MOST_BYTES = 64 << 20;
     private static final byte[] RSA = Der.sequence(Der.oid("1.2.840.113549.1.1.1"), Der.value(0x05));
@@ -199,12 +199,15 @@ public final class Pem {
     }
 
     /**
-     * The blocks of a text, in its order. As in Go, text outside of blocks is ignored, and so is a block that has no end or is not Base64. Blank space within
-     * a block does not count.
+     * The blocks of a text, in its order. As in Go, text outside of blocks is ignored, and so is a block that has no end, is not Base64, or begins in
+     * a comment line. Blank space within a block does not count.
      */
     public static List<Block> blocks(String text) {
         List<Block> blocks = new ArrayList<>();
         for (Matcher found = BLOCK.matcher(text); found.find();) {
+            if (found.group(1) == null) {
+                continue;
+            }
             try {
                 blocks.add(new Block(found.group(1), Base64.getDecoder().decode(BLANK.matcher(found.group(2)).replaceAll(""))));
             } catch (IllegalArgumentException malformed) {

@@ -75,6 +75,12 @@ class PemTest {
     }
 
     @Test
+    void blockMayFollowOtherTextInItsLine() throws IOException {
+        String certificate = Files.readString(made.certificate()).strip();
+        assertEquals(2, Pem.blocks("ca.crt: \"" + certificate + "," + certificate + "\"").size());
+    }
+
+    @Test
     void utf16WithoutAMarkIsNotGuessed() throws IOException {
         assertEquals(List.of(), Pem.blocks(Files.readString(made.certificate()).getBytes(StandardCharsets.UTF_16LE)));
     }
