@@ -9,7 +9,7 @@ import org.eclipse.jetty.server.Request;
  * Marks an HTTP/1.1 connection from the end of a request's head to the end of its answer. Jetty's counts of messages cannot tell that state: they count an
  * answer when it begins, and count {@code 100 Continue} as an answer. Thread-safe.
  */
-final class OpenRequest {
+public final class OpenRequest {
     private static final String ATTRIBUTE = OpenRequest.class.getName();
 
     private OpenRequest() {
@@ -19,8 +19,13 @@ final class OpenRequest {
     static Request mark(Request request, HttpFields.Mutable responseHeaders) {
         ConnectionMetaData connection = request.getConnectionMetaData();
         connection.setAttribute(ATTRIBUTE, true);
-        Request.addCompletionListener(request, _ -> connection.removeAttribute(ATTRIBUTE));
+        Request.addCompletionListener(request, _ -> end(connection));
         return request;
+    }
+
+    /** Removes the mark when the request is answered. The limits of a head then apply to all that the client still sends. */
+    public static void end(ConnectionMetaData connection) {
+        connection.removeAttribute(ATTRIBUTE);
     }
 
     static boolean isOn(Connection connection) {

@@ -196,8 +196,17 @@ class ClientPortsTest extends ClientPortsFixture {
     /** It is never silent for long, so the idle timeout does not end it. */
     @Test
     void slowRequestHeadClosesConnection() throws Exception {
+        sendSlowlyUntilClosed("GET /echo HTTP/1.1\r\nHost: x\r\nX-Endless: ");
+    }
+
+    @Test
+    void slowBodyAfterTheAnswerClosesConnection() throws Exception {
+        sendSlowlyUntilClosed("POST /nothing HTTP/1.1\r\nHost: x\r\nContent-Length: 100000\r\n\r\n");
+    }
+
+    private void sendSlowlyUntilClosed(String beginning) throws Exception {
         reopen(TestSettings.NEVER, new HttpSettings(Duration.ofMillis(500), Set.of("*"), Set.of("*")));
-        try (Socket socket = socket("GET /echo HTTP/1.1\r\nHost: x\r\nX-Endless: ")) {
+        try (Socket socket = socket(beginning)) {
             socket.setSoTimeout(50);
             boolean open = true;
             while (open) {

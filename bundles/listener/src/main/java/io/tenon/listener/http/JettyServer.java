@@ -5,6 +5,7 @@ import io.tenon.http.CleanPath;
 import io.tenon.http.HttpResponses;
 import io.tenon.http.JettySetup;
 import io.tenon.http.LargeHeads;
+import io.tenon.http.OpenRequest;
 import io.tenon.http.SlowHeads;
 import io.tenon.listener.port.ListenAddress;
 import java.time.Duration;
@@ -156,7 +157,12 @@ record JettyServer(Server server, NettyConnector connector, DrainingHandler requ
         @Override
         public boolean handle(Request request, Response response, Callback callback) throws Exception {
             boolean kept = request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1 && !request.getHeaders().contains(HttpHeader.UPGRADE);
-            return super.handle(request, response, kept ? Callback.from(() -> read(request, callback, MOST_BYTES), callback::failed) : callback);
+            return super.handle(request, response, kept ? Callback.from(() -> readRest(request, callback), callback::failed) : callback);
+        }
+
+        private static void readRest(Request request, Callback callback) {
+            OpenRequest.end(request.getConnectionMetaData());
+            read(request, callback, MOST_BYTES);
         }
 
         private static void read(Request request, Callback callback, long leftBytes) {
