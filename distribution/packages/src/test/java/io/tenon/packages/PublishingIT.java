@@ -37,7 +37,8 @@ class PublishingIT {
     private static void build(ReleaseServices owner, String settings) {
         owner.run("""
                 mkdir checkout
-                (cd '%s'; tar -c README.md LICENSE docs/*.md {.,kernel,kernel/*,distribution/{libraries/embedded/*,template,example-app}}/pom.xml \\
+                (cd '%s'; tar -c README.md LICENSE docs/*.md {.,kernel,kernel/*,bundles/lib-storage}/pom.xml \\
+                    distribution/{libraries/embedded/*,template,example-app}/pom.xml \\
                     distribution/{release,tests/build.sh,libraries/embedded/api/src/main,packages/{helm,deb,compose}}) | tar -x -C checkout
                 checkout/distribution/release/release configure %s
                 for architecture in amd64 arm64; do '%s' checkout $architecture $architecture; done
