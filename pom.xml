@@ -47,13 +47,11 @@
     <bundle.name>set.me.in.the.module</bundle.name>
     <!-- Folder of a bundle in the image, which begins with its start level. -->
     <bundle.folder>1-libraries</bundle.folder>
-    <!-- Runs programs of the build that were compiled for Java 25. -->
-    <build.java>${java.home}/bin/java</build.java>
     <!-- Only generated code switches these off. -->
     <java.lint>-Xlint:all,-processing,-serial,-exports,-requires-automatic,-classfile,-path</java.lint>
     <java.warnings.fail>true</java.warnings.fail>
     <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
-    <!-- Error Prone's checks that are switched off, each with the reason. The comments span the line ends, which a compiler in a process of its own refuses. -->
+    <!-- Error Prone's checks that are switched off, each with the reason. The comments span the line ends, so that the options are one line. -->
     <java.checks.off><!--
       -->-Xep:AnnotateFormatMethod:OFF     <!-- its annotation would be a dependency of the code
       -->-Xep:ArrayRecordComponent:OFF     <!-- records carry arrays whose owner is documented, and none is compared by content
@@ -103,8 +101,8 @@
     <test.server>${test.compiler} ${test.thresholds} -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0</test.server>
 
     <!-- The reason for each version is in docs/adr/0001-dependencies.md. -->
-    <felix.framework.version>7.0.5</felix.framework.version>
-    <felix.scr.version>2.2.18</felix.scr.version>
+    <felix.framework.version>8.1.0</felix.framework.version>
+    <felix.scr.version>2.3.0</felix.scr.version>
     <grpc.version>1.86.0</grpc.version>
     <netty.version>4.2.22.Final</netty.version>
     <protobuf.version>4.37.1</protobuf.version>
@@ -112,15 +110,15 @@
     <logback.version>1.6.10</logback.version>
     <jetty.version>12.1.16</jetty.version>
     <junit.version>5.14.4</junit.version>
-    <bnd.version>7.3.0</bnd.version>
+    <bnd.version>7.5.0</bnd.version>
     <pax.exam.version>4.14.0</pax.exam.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <zstd.version>1.6.0-3</zstd.version>
     <accp.version>2.5.0</accp.version>
-    <jline.version>4.7.0</jline.version>
-    <aws-sdk.version>2.61.7</aws-sdk.version>
+    <jline.version>4.7.1</jline.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
-    <errorprone.version>2.53.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
   </properties>
 
   <dependencyManagement>
@@ -172,8 +170,8 @@
       <!-- OSGi: framework and services -->
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId><version>${felix.framework.version}</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.scr</artifactId><version>${felix.scr.version}</version></dependency>
-      <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.configadmin</artifactId><version>1.9.26</version></dependency>
-      <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.fileinstall</artifactId><version>3.7.4</version></dependency>
+      <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.configadmin</artifactId><version>1.10.0</version></dependency>
+      <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.fileinstall</artifactId><version>3.7.6</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.runtime</artifactId><version>1.1.6</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.shell</artifactId><version>1.1.4</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.command</artifactId><version>1.1.2</version></dependency>
@@ -256,17 +254,17 @@
     <pluginManagement>
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.4.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
         <plugin>
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
-          <version>0.27.0</version>
+          <version>1.1.0</version>
           <executions>
             <execution>
               <!-- Maven prints the id with the incompatible changes. -->
@@ -290,19 +288,8 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-toolchains-plugin</artifactId>
-          <version>3.3.0</version>
-          <executions>
-            <execution>
-              <goals><goal>select-jdk-toolchain</goal></goals>
-              <configuration><version>[25,)</version></configuration>
-            </execution>
-          </executions>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
           <configuration>
             <failOnWarning>${java.warnings.fail}</failOnWarning>
             <showWarnings>true</showWarnings>
@@ -314,7 +301,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>${test.forks}</forkCount>
             <argLine>${test.jvm}</argLine>
@@ -331,7 +318,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>${test.forks}</forkCount>
             <groups>${test.integration}</groups>
@@ -357,13 +344,13 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
         </plugin>
         <!-- These three make an artifact ready for Maven Central. -->
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.8.0</version>
+          <version>1.10.2</version>
           <configuration>
             <flattenMode>resolveCiFriendliesOnly</flattenMode>
             <updatePomFile>true</updatePomFile>
@@ -375,7 +362,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
         </plugin>
         <plugin>
@@ -388,7 +375,7 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <!-- Instructions common to all bundles. A bnd.bnd beside the module's pom adds to them; it exports nothing unless it says so. -->
         <plugin>
@@ -405,7 +392,29 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId></plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>25</version>
+                  <message>Maven has to run on a JDK 25 or newer. Set JAVA_HOME to one.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                  <message>Maven 3.10 or newer is needed. Install it from https://maven.apache.org.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- An installed POM needs the value of "revision" as the version of its parent. -->
       <plugin><groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId></plugin>
       <plugin>
@@ -543,41 +552,6 @@
 
   <profiles>
     <profile>
-      <!-- A Maven that runs on an older JDK starts a compiler for each module, which ends before thorough optimizing pays. -->
-      <id>compilers-apart</id>
-      <activation><jdk>(,25)</jdk></activation>
-      <properties>
-        <!-- That of the toolchain. -->
-        <build.java>java</build.java>
-      </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                </compilerArgs>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-    <profile>
       <!-- -Dserver builds the image and nothing else, in a third of the time. -->
       <id>server</id>
       <activation><property><name>server</name></property></activation>
@@ -616,34 +590,9 @@
       </modules>
     </profile>
     <profile>
-      <!-- -Dlint adds Error Prone, which takes twice as long as the compiler. In a compiler that has its own process, it is a plugin. -->
-      <id>linter-apart</id>
-      <activation><jdk>(,25)</jdk><property><name>lint</name></property></activation>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* ${java.checks.off}</arg>
-                </compilerArgs>
-                <annotationProcessorPaths>
-                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-                </annotationProcessorPaths>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-    <profile>
-      <!-- As a plugin, Error Prone would be loaded and compiled again for each of a hundred compilations. As Maven's compiler it is loaded once. -->
-      <id>linter-in-maven</id>
-      <activation><jdk>[25,)</jdk><property><name>lint</name></property></activation>
+      <!-- -Dlint adds Error Prone. As a plugin of javac it would be loaded again for each of a hundred compilations. As Maven's compiler it is loaded once. -->
+      <id>lint</id>
+      <activation><property><name>lint</name></property></activation>
       <build>
         <plugins>
           <plugin>
@@ -682,7 +631,7 @@
                 </compilerArgs>
               </configuration>
               <dependencies>
-                <dependency><groupId>org.codehaus.plexus</groupId><artifactId>plexus-compiler-javac-errorprone</artifactId><version>2.15.0</version></dependency>
+                <dependency><groupId>org.codehaus.plexus</groupId><artifactId>plexus-compiler-javac-errorprone</artifactId><version>2.16.2</version></dependency>
                 <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
               </dependencies>
             </plugin>

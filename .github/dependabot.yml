@@ -20,11 +20,6 @@ updates:
         update-types: ["version-update:semver-major"]
       # Tests need certificates with an empty issuer, which version 1.87 refuses to write.
       - dependency-name: org.bouncycastle:*
-      # Later versions of these three do not run in Maven 3.8.7.
-      - dependency-name: io.github.ascopes:protobuf-maven-plugin
-        update-types: ["version-update:semver-major"]
-      - dependency-name: org.codehaus.mojo:flatten-maven-plugin
-      - dependency-name: org.codehaus.plexus:plexus-compiler-javac-errorprone
       - dependency-name: io.tenon:*
 
   - package-ecosystem: npm

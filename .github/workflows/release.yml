@@ -50,6 +50,7 @@ jobs:
           java-version: "25"
       - name: Build
         run: |
+          PATH=$(.ci/install-maven):$PATH
           distribution/tests/programs/fetch required
           distribution/release/release build "$GITHUB_REF_NAME" target/release --etcdctl target/etcd/usr/bin/etcdctl \
             --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"

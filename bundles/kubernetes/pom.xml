@@ -45,7 +45,7 @@
             <goals><goal>exec</goal></goals>
             <configuration>
               <skip>false</skip>
-              <executable>${build.java}</executable>
+              <executable>${java.home}/bin/java</executable>
               <classpathScope>compile</classpathScope>
               <arguments>
                 <argument>--sun-misc-unsafe-memory-access=allow</argument>

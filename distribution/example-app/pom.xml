@@ -13,7 +13,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <tenon.version>0.5.0</tenon.version>
     <!-- 4 brings JUnit 6, and 3.5 brings JUnit 5. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
   </properties>
 
   <dependencyManagement>
@@ -37,9 +37,9 @@
 
   <build>
     <plugins>
-      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.4.0</version></plugin>
-      <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.15.0</version></plugin>
-      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.5.6</version></plugin>
+      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+      <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
+      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version></plugin>
     </plugins>
   </build>
 

@@ -25,7 +25,7 @@ find_jdk() (
 # Fails with a message unless Maven is installed.
 require_maven() {
     command -v mvn >/dev/null && return
-    echo 'Maven is needed, and mvn is not on the PATH. Install it with "apt-get install maven", or from https://maven.apache.org.' >&2
+    echo 'Maven 3.10 or newer is needed, and mvn is not on the PATH. Install it from https://maven.apache.org.' >&2
     return 1
 }
 
@@ -40,8 +40,8 @@ build_module() (
     JAVA_HOME=$(find_jdk) || exit 1
     export JAVA_HOME
     cd "$root" || exit 1
-    # The second option removes the warnings about plugins that are not marked as thread-safe, which would hide the result.
-    mvn -B -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dorg.slf4j.simpleLogger.log.org.apache.maven.lifecycle.internal.builder.BuilderCommon=error \
+    # The second option removes a warning for each jar that is copied again, which would hide the result.
+    mvn -B -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dorg.slf4j.simpleLogger.log.org.apache.maven.plugins.dependency=error \
         -pl "$module" -am "-Dtest.only=$own_path" -Djapicmp.skip "$@"
 )
 

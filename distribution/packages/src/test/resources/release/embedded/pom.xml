@@ -22,13 +22,13 @@
   <build>
     <sourceDirectory>src</sourceDirectory>
     <plugins>
-      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.4.0</version></plugin>
-      <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.15.0</version></plugin>
-      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.5.6</version></plugin>
-      <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.0</version></plugin>
+      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+      <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
+      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version></plugin>
+      <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
         <executions><execution><goals><goal>copy-dependencies</goal></goals></execution></executions>
       </plugin>
     </plugins>

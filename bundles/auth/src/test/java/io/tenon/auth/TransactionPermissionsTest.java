@@ -93,7 +93,7 @@ class TransactionPermissionsTest {
         List<TxnRequest> all = new ArrayList<>(List.of(transaction));
         all.addAll(nestings(TxnRequest.newBuilder().addSuccess(nested).build(), depth - 1));
         all.addAll(nestings(TxnRequest.newBuilder().addFailure(nested).build(), depth - 1));
-        return all;
+        return List.copyOf(all);
     }
 
     private InternalRaftRequest.Builder ofBob(TxnRequest transaction) {

@@ -257,6 +257,6 @@ public final class TreeEdit {
             open.copy(draft, i);
         }
         parts.add(new Part.Unsaved(open));
-        return parts;
+        return List.copyOf(parts);
     }
 }

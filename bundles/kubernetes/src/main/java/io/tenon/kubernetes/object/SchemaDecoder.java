@@ -83,7 +83,7 @@ final class SchemaDecoder {
             numbers.add(field.get().getKey());
             type = Schema.TYPES.getOrDefault(field.get().getValue().get(1), Map.of());
         }
-        return numbers;
+        return List.copyOf(numbers);
     }
 
     /** Without the managed fields, which are often longer than the rest of the object. */

@@ -11,6 +11,7 @@ import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -192,7 +193,7 @@ public record PatchRelease(String version, List<SignedJars.Jar> jars, int unchan
                     parts.put("\0" + section + "\0" + header, value.toString());
                 }
             }));
-            return parts;
+            return Collections.unmodifiableMap(parts);
         }
 
         private static String textOf(InputStream source) throws IOException {

@@ -235,7 +235,7 @@ public final class RolloutCommand {
             arguments.settings().forEach((flag, value) -> shown.add(FlagTable.find(flag).isEmpty() ? HIDDEN
                     : flag + "=" + (TravelRules.refusal(flag, value).isEmpty() ? Secrets.shown(flag, value) : HIDDEN)));
             arguments.options().forEach((option, values) -> shown.add((option + " " + String.join(",", values)).strip()));
-            return shown;
+            return List.copyOf(shown);
         } catch (IllegalArgumentException malformed) {
             return Form.of(words.getFirst()).map(form -> List.of(form.word(), HIDDEN)).orElse(List.of(HIDDEN));
         }

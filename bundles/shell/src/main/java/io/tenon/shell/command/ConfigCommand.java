@@ -15,6 +15,7 @@ import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
 import io.tenon.shell.text.Table;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +101,7 @@ public final class ConfigCommand extends Command {
                 throw arguments.complaint("set takes FLAG VALUE, or FLAG=VALUE once for each flag");
             }
         }
-        return asked;
+        return Collections.unmodifiableMap(asked);
     }
 
     /** The newest name of a flag that can change. */

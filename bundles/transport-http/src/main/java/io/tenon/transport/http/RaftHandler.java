@@ -206,7 +206,7 @@ final class RaftHandler extends Handler.Abstract {
                 return List.of();
             }
         }
-        return urls;
+        return List.copyOf(urls);
     }
 
     private void handleMessage(Request request, Response response, Callback callback) {

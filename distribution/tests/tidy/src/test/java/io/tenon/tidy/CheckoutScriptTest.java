@@ -181,7 +181,7 @@ class CheckoutScriptTest {
         Files.writeString(search, Files.readString(search) + "JAVA_MIN=999\n");
         CommandResult refused = tenon();
         assertEquals(1, refused.exitCode());
-        assertTrue(refused.err().contains("A JDK 999 or newer is needed") && refused.err().contains("apt-get install maven"), refused.err());
+        assertTrue(refused.err().contains("A JDK 999 or newer is needed") && refused.err().contains("Maven 3.10 or newer is needed"), refused.err());
         assertFalse(Files.exists(tree.resolve("target")));
     }
 }

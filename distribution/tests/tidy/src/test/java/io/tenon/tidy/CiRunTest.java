@@ -44,6 +44,7 @@ class CiRunTest {
         }
         Files.writeString(tree.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
         program(".ci/select", "case $* in *--excluded) echo io/tenon/PackageIT.java ;; *) echo 'run   v2 touched'; echo 'skip  packages untouched' ;; esac");
+        program(".ci/install-maven", "dirname \"$(command -v mvn)\"");
         program("distribution/tests/run", "echo \"run $*\" >> calls");
         Files.writeString(Files.createDirectories(tree.resolve("distribution/packages/src/test/java/io/tenon")).resolve("PackageIT.java"), "class PackageIT {}");
     }
@@ -99,6 +100,7 @@ class CiRunTest {
 
     @Test
     void failureOfTheStrictTestsFailsTheRun() throws IOException {
+        program(".ci/install-maven", "dirname \"$(command -v mvn)\"");
         program("distribution/tests/run", "exit 1");
         assertEquals(1, runWithReport("io.tenon.wal.CrashTest", "", "all").exitCode());
     }

@@ -49,6 +49,6 @@ public final class FolderFingerprint {
         } catch (IOException gone) {
             return List.of();
         }
-        return attributes;
+        return List.copyOf(attributes);
     }
 }

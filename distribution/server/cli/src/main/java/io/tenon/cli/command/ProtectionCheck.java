@@ -64,7 +64,7 @@ final class ProtectionCheck {
                         + EnvironmentFlags.variable(meant.get()) + "; with a configuration file, only its key \"" + FileKey.of(meant.get()) + "\" counts");
             }
         }
-        return notices;
+        return List.copyOf(notices);
     }
 
     private static LogLine requiredBy(IgnoredSetting setting, Map<String, String> flags) {

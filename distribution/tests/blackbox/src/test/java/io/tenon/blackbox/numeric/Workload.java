@@ -54,7 +54,7 @@ record Workload(ServerProcess server, ServerAddresses addresses, Set<Effect> exp
             RawCalls.Stream events = watch(forEvents, WatchCreateRequest.newBuilder().setKey(KEY));
             RawCalls.Stream idle = watch(forProgress, WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("idle")).setProgressNotify(true));
             if (isRefused(calls.call("etcdserverpb.KV/Put", PUT, ""), "request is too large", "database space exceeded")) {
-                return Set.of(Effect.REFUSED_WRITES);
+                return EnumSet.of(Effect.REFUSED_WRITES);
             }
             if (WatchResponse.parseFrom(events.next()).getEventsCount() != 1) {
                 throw new IOException("the watcher gets no event");

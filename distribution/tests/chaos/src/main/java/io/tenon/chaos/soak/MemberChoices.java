@@ -74,7 +74,7 @@ record MemberChoices(Set<Choice> kept, Map<String, String> flags, Map<String, St
         if (!transports.equals(expectedTransports)) {
             found.add("it sends by " + transports + " instead of " + expectedTransports);
         }
-        return found;
+        return List.copyOf(found);
     }
 
     private boolean hasEffect(Choice choice) {
