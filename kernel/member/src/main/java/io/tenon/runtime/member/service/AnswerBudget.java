@@ -4,6 +4,7 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
 import io.tenon.api.answer.AnswerMemory;
+import io.tenon.api.memory.HeapBudget;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,8 +32,6 @@ public final class AnswerBudget implements AnswerMemory {
     static final int MOST_WAITING = 16_384;
     static final Refusal NO_ROOM = Refusal.of(StatusCode.RESOURCE_EXHAUSTED,
             "etcdserver: too many large answers are under way, ask for less at a time or try again later");
-    /** The budget is the heap divided by this. The rest is for the keyspace's index, for requests, and for garbage. */
-    private static final int HEAP_PART = 8;
     private static final int LOOK_SECONDS = 1;
 
     private final long limitBytes;
@@ -55,7 +54,7 @@ public final class AnswerBudget implements AnswerMemory {
 
     /** A budget that fits this process. */
     public static AnswerBudget ofHeap() {
-        return new AnswerBudget(Runtime.getRuntime().maxMemory() / HEAP_PART, System::nanoTime,
+        return new AnswerBudget(HeapBudget.ANSWERS.bytes(), System::nanoTime,
                 CompletableFuture.delayedExecutor(LOOK_SECONDS, TimeUnit.SECONDS));
     }
 
