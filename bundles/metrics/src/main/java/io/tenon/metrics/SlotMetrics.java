@@ -51,6 +51,10 @@ public final class SlotMetrics implements MetricSource {
         sink.gauge("etcd_server_quota_backend_bytes", "Backend quota in bytes; 0 without a quota.", quota == Long.MAX_VALUE ? 0 : quota);
         sink.gauge("tenon_answer_memory_bytes", "Memory that large answers take now.", answers.takenBytes());
         sink.gauge("tenon_answer_memory_limit_bytes", "Memory that large answers may take together.", answers.limitBytes());
+        sink.gauge("tenon_list_memory_bytes", "Memory that the lists of the keys of large answers take now.", answers.lists().takenBytes());
+        sink.gauge("tenon_list_memory_limit_bytes", "Memory of lists from which further ranges wait.", answers.lists().limitBytes());
+        sink.counter("tenon_answers_refused_total", "Answers that found no memory in time, or were too large for it.",
+                answers.refusedCount() + answers.lists().refusedCount());
         swaps.progress().ifPresent(swap -> swap(sink, swap));
     }
 

@@ -18,13 +18,15 @@ import io.tenon.api.kv.RangeResult;
 import io.tenon.api.proposal.Precondition;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.mvcc.BundleChecks.Bound;
+import io.tenon.mvcc.read.ListMemory;
 import io.tenon.mvcc.read.LongRead;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.PartialResponse;
 import io.tenon.mvcc.read.RangePageReader;
-import io.tenon.mvcc.read.RangeSelection;
 import io.tenon.mvcc.read.Ranges;
 import io.tenon.mvcc.read.Reads;
+import io.tenon.mvcc.read.ReservingRead;
+import io.tenon.mvcc.read.ResponseLists;
 import io.tenon.mvcc.read.RowPieces;
 import io.tenon.mvcc.read.Span;
 import io.tenon.spi.kv.DeleteCheck;
@@ -67,7 +69,7 @@ abstract class KeyValueService implements KeyValues {
     final CompactionHashes hashes = new CompactionHashes(List.of());
     private final Proposals proposals;
     private final KeyValues successor;
-    private final LongRead.Tools longReads;
+    final LongRead.Tools longReads;
     private final Compat compat;
     private final RequestChecks checks;
     private final CheckCalls checkCalls = new CheckCalls();
@@ -104,7 +106,8 @@ abstract class KeyValueService implements KeyValues {
             return;
         }
         read(new ReadMode(!request.getSerializable(), Ranges.isShort(request, SHORT_KEYS), view -> mayFindRows(request, view)), context,
-                new Reads.Request<>(counts.range(view -> range(request, view)), new DeferredReply<>(reply), () -> successor.range(request, context, reply)));
+                new ReservingRead<>(longReads, counts.range((view, memory) -> range(request, view, memory)), reply,
+                        () -> successor.range(request, context, reply)).request());
     }
 
     @Override
@@ -113,56 +116,31 @@ abstract class KeyValueService implements KeyValues {
             return;
         }
         read(new ReadMode(!request.getSerializable(), false), context,
-                new Reads.Request<>(counts.range(view -> pages(request, view)), reply, () -> successor.rangePages(request, context, reply)));
+                new ReservingRead<>(longReads, counts.range((view, memory) -> pages(request, view, memory)), reply,
+                        () -> successor.rangePages(request, context, reply)).request());
     }
 
-    private RangePages pages(RangeRequest request, MvccView view) {
-        counts.read(1);
-        long at = view.readRevision(request.getRevision());
-        Span span = Span.of(request);
+    private Consumer<Reply<RangePages>> pages(RangeRequest request, MvccView view, ListMemory memory) {
         ResponseHeader header = proposals.header(view.revision());
-        if (request.getCountOnly()) {
-            return new RangePageReader.Count(new RangePages.Page.End(List.of(), header, false, view.count(span, at)));
-        }
-        RangeSelection found = Ranges.select(request, view, at);
-        return new RangePageReader(longReads, found, Ranges.shape(request), header, reads.hold(at, view));
+        RangePages pages = request.getCountOnly()
+                ? new RangePageReader.Count(new RangePages.Page.End(List.of(), header, false, Ranges.read(request, view, memory).count()))
+                : new RangePageReader(longReads, new RangePageReader.Start(request, view, header), memory);
+        counts.read(1);
+        return reply -> reply.accept(pages);
     }
 
-    private Consumer<Reply<RangeResult>> range(RangeRequest request, MvccView view) {
+    private Consumer<Reply<RangeResult>> range(RangeRequest request, MvccView view, ListMemory memory) {
+        Ranges.Found found = Ranges.read(request, view, memory);
         counts.read(1);
-        Ranges.Found found = Ranges.read(request, view);
         ResponseHeader header = proposals.header(view.revision());
         Optional<RowPieces> many = found.rows().listing();
+        memory.trim();
         if (many.isEmpty()) {
             RangeResult answer = new RangeResult(header, found.rows().kvs(), found.more(), found.count());
             return reply -> reply.accept(answer);
         }
-        LongRead read = LongRead.begin(longReads, new PartialResponse(found.response(header), List.of(many), found.atRevision()), view);
+        LongRead read = LongRead.begin(longReads, new PartialResponse(found.response(header), List.of(many), found.atRevision(), memory), view);
         return reply -> read.answer(reply, () -> many.get().rows().map(rows -> new RangeResult(header, rows, found.more(), found.count())));
-    }
-
-    /** The reply of a read that returns how to answer: at once, or after reading more rows. */
-    private record DeferredReply<T>(Reply<T> reply) implements Reply<Consumer<Reply<T>>> {
-
-        @Override
-        public void accept(Consumer<Reply<T>> answer) {
-            answer.accept(reply);
-        }
-
-        @Override
-        public boolean isWanted() {
-            return reply.isWanted();
-        }
-
-        @Override
-        public void onWork(long nanos) {
-            reply.onWork(nanos);
-        }
-
-        @Override
-        public void refuse(Refusal refusal) {
-            reply.refuse(refusal);
-        }
     }
 
     /** The reply of an entry whose response may lack rows: they are read now that readers see them. */
@@ -338,7 +316,7 @@ abstract class KeyValueService implements KeyValues {
         Runnable elsewhere = () -> successor.txn(request, context, reply);
         if (RequestChecks.isReadOnly(request)) {
             read(new ReadMode(!RequestChecks.isSerializable(request), isShort(request)), context,
-                    new Reads.Request<>(view -> readTxn(request, view), new DeferredReply<>(reply), elsewhere));
+                    new ReservingRead<>(longReads, (view, memory) -> readTxn(request, view, memory), reply, elsewhere).request());
         } else if (writeChecks.isEmpty()) {
             proposeTxn(request, context, reply, elsewhere);
         } else {
@@ -433,21 +411,21 @@ abstract class KeyValueService implements KeyValues {
         }
     }
 
-    private Consumer<Reply<TxnResponse>> readTxn(TxnRequest request, MvccView view) {
+    private Consumer<Reply<TxnResponse>> readTxn(TxnRequest request, MvccView view, ListMemory memory) {
         Compares.TakenBranch takenBranch = new Compares(view).choose(request);
         takenBranch.unreadable(view).ifPresent(refusal -> {
             throw refusal.asException();
         });
         TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(takenBranch.succeeded()).setHeader(proposals.header(view.revision()));
-        counts.read(request.getCompareCount() + takenBranch.operations().size());
-        counts.transaction(takenBranch.operations().size());
-        PartialResponse.Builder rows = new PartialResponse.Builder();
+        ResponseLists rows = new ResponseLists(memory);
         for (RequestOp operation : takenBranch.operations()) {
-            Ranges.Found found = Ranges.read(operation.getRequestRange(), view);
-            rows.add(found.rows(), found.atRevision());
+            Ranges.Found found = rows.range(operation.getRequestRange(), view);
             response.addResponsesBuilder().setResponseRange(found.response(PartialResponse.innerHeader(view.revision())));
         }
-        return switch (rows.of(response.build())) {
+        Object answer = rows.of(response.build());
+        counts.read(request.getCompareCount() + takenBranch.operations().size());
+        counts.transaction(takenBranch.operations().size());
+        return switch (answer) {
             case PartialResponse missing -> {
                 LongRead read = LongRead.begin(longReads, missing, view);
                 yield reply -> read.answer(reply, read::response);

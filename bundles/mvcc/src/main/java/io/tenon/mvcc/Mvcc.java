@@ -23,6 +23,7 @@ import io.tenon.mvcc.read.LongRead;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.Reads;
 import io.tenon.mvcc.read.StoredKeyValue;
+import io.tenon.mvcc.read.WriteResponses;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.kv.DeleteCheck;
 import io.tenon.spi.kv.WriteCheck;
@@ -77,6 +78,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     /** Replaced and changed by the apply loop alone; other threads read its revision. */
     private volatile Keyspace keyspace = new Keyspace(new KeyIndex());
     // Owned by the apply loop.
+    private final WriteResponses responses = new WriteResponses(longReads.memory());
     private Compaction compaction;
     private Phase phase = Phase.NEW;
     private Optional<Ports> others = Optional.empty();
@@ -258,14 +260,14 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     @Override
     public Object apply(ApplyContext context, RequestKind kind, InternalRaftRequest request) {
         return switch (kind) {
-            case PUT -> new WriteTxn(context, keyspace, counts).put(request.getPut());
+            case PUT -> new WriteTxn(context, keyspace, counts, responses.next()).put(request.getPut());
             case DELETE_RANGE -> {
-                WriteTxn txn = new WriteTxn(context, keyspace, counts);
+                WriteTxn txn = new WriteTxn(context, keyspace, counts, responses.next());
                 yield noted(txn, txn.deleteRange(request.getDeleteRange()), request);
             }
             case TXN -> {
                 counts.read(request.getTxn().getCompareCount());
-                WriteTxn txn = new WriteTxn(context, keyspace, counts);
+                WriteTxn txn = new WriteTxn(context, keyspace, counts, responses.next());
                 yield noted(txn, txn.txn(request, config.compat()), request);
             }
             // Tenon never logs a read, and without a waiting client there is nothing to do.
@@ -294,6 +296,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         MvccView view = keyspace.freeze(rows);
         compaction.published(view);
         reads.publish(view);
+        responses.onPublished();
         deleteChecks.onViewPublished();
         writeChecks.onViewPublished();
     }
@@ -387,7 +390,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
 
     @Override
     public long delete(ApplyContext context, List<ByteString> keys) {
-        return new WriteTxn(context, keyspace, counts).delete(keys);
+        return new WriteTxn(context, keyspace, counts, responses.next()).delete(keys);
     }
 
     @Override

@@ -6,9 +6,10 @@ import io.tenon.api.metrics.Histogram;
 import io.tenon.api.metrics.Histogram.Unit;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.mvcc.read.MvccView;
+import io.tenon.mvcc.read.ReservingRead;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Counts operations on the keyspace since this bundle started. Thread-safe. */
 public final class MvccCounts {
@@ -33,14 +34,14 @@ public final class MvccCounts {
     }
 
     /** The work of a range request, measured if etcd does that; else it costs nothing. */
-    <T> Function<MvccView, T> range(Function<MvccView, T> work) {
-        return rangeTimes.isEmpty() ? work : view -> measured(work, view, rangeTimes.get());
+    <T> ReservingRead.Read<T> range(ReservingRead.Read<T> work) {
+        return rangeTimes.isEmpty() ? work : (view, memory) -> measured(() -> work.run(view, memory), rangeTimes.get());
     }
 
-    private <T> T measured(Function<MvccView, T> work, MvccView view, Histogram times) {
+    private <T> T measured(Supplier<T> work, Histogram times) {
         long startNanos = System.nanoTime();
         try {
-            T found = work.apply(view);
+            T found = work.get();
             times.record(System.nanoTime() - startNanos);
             return found;
         } catch (RefusedException refused) {

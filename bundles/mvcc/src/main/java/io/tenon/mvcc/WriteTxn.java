@@ -12,10 +12,8 @@ import io.tenon.mvcc.index.RevisionRow;
 import io.tenon.mvcc.index.RowSummaries;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.PartialResponse;
-import io.tenon.mvcc.read.Projection;
-import io.tenon.mvcc.read.Ranges;
+import io.tenon.mvcc.read.ResponseLists;
 import io.tenon.mvcc.read.ResponseRows;
-import io.tenon.mvcc.read.RevisionList;
 import io.tenon.mvcc.read.Span;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.spi.history.HistoryKeeper;
@@ -58,7 +56,7 @@ final class WriteTxn {
     private final long main;
     private final List<Change> changes = new ArrayList<>(1);
     private final KeyVersion made = new KeyVersion();
-    private final PartialResponse.Builder rows = new PartialResponse.Builder();
+    private final ResponseLists rows;
     /** Why a range cannot be read. The client gets this in the place of the response, so later ranges are not read. */
     private Optional<Refusal> unreadable = Optional.empty();
     private int operations;
@@ -67,10 +65,11 @@ final class WriteTxn {
     private int deletions;
     private int deletedKeys;
 
-    WriteTxn(ApplyContext context, Keyspace keyspace, MvccCounts counts) {
+    WriteTxn(ApplyContext context, Keyspace keyspace, MvccCounts counts, ResponseLists rows) {
         this.context = context;
         this.keyspace = keyspace;
         this.counts = counts;
+        this.rows = rows;
         leases = context.ports().leases();
         main = keyspace.revision() + 1;
     }
@@ -81,14 +80,14 @@ final class WriteTxn {
         checkLease(request);
         checkKey(request);
         ResponseRows previous = putKey(request);
-        return rows.of(putResponse(context.header(finish()), previous));
+        return rows.ofWrite(putResponse(context.header(finish()), previous));
     }
 
     /** A deletion that is an entry of its own. */
     Object deleteRange(DeleteRangeRequest request) {
         checkRevision();
         DeleteRangeResponse response = delete(request);
-        return rows.of(response.toBuilder().setHeader(context.header(finish())).build());
+        return rows.ofWrite(response.toBuilder().setHeader(context.header(finish())).build());
     }
 
     /** Deletes these keys, and returns the newest revision. */
@@ -114,7 +113,11 @@ final class WriteTxn {
         }
         TxnResponse.Builder response = run(branch);
         TxnResponse answer = response.setHeader(context.header(finish())).build();
-        return unreadable.isPresent() ? unreadable.get() : rows.of(answer);
+        if (unreadable.isPresent()) {
+            rows.abandon();
+            return unreadable.get();
+        }
+        return rows.ofWrite(answer);
     }
 
     /** Whether the other members make the changes of a transaction although one of its ranges cannot be read. */
@@ -190,16 +193,7 @@ final class WriteTxn {
             return RangeResponse.getDefaultInstance();
         }
         counts.read(1);
-        Ranges.Found found;
-        try {
-            found = Ranges.read(request, view());
-        } catch (RefusedException beyondLimit) {
-            // The other members do not read the range and make all changes, so this member has to make them too.
-            unreadable = Optional.of(beyondLimit.refusal());
-            return RangeResponse.getDefaultInstance();
-        }
-        rows.add(found.rows(), Math.min(found.atRevision(), main - 1));
-        return found.response(PartialResponse.innerHeader(revision()));
+        return rows.rangeOfWrite(request, view(), main - 1).response(PartialResponse.innerHeader(revision()));
     }
 
     /** Makes a put that was checked, and returns the key's previous row if the request asks for it and a client waits for it. */
@@ -208,8 +202,7 @@ final class WriteTxn {
         ByteString sharedKey = UnsafeByteOperations.unsafeWrap(key);
         Optional<byte[]> before = request.getIgnoreValue() ? view().stored(key, Long.MAX_VALUE) : Optional.empty();
         ResponseRows previous = request.getPrevKv() && context.answered()
-                ? ResponseRows.of(rowsIn(Span.of(request.getKey(), ByteString.EMPTY)), PutResponse.PREV_KV_FIELD_NUMBER, Projection.WHOLE, view())
-                : ResponseRows.NOTHING;
+                ? rows.previous(Span.of(request.getKey(), ByteString.EMPTY), PutResponse.PREV_KV_FIELD_NUMBER, view(), main - 1) : rows.none();
         // A transaction that first deletes the key would crash every Go etcd; no member lets it into the log.
         ByteString value = request.getIgnoreValue() ? before.map(StoredKeyValue::parse).map(StoredKeyValue::valueSlice).orElse(ByteString.EMPTY)
                 : request.getValue();
@@ -225,7 +218,7 @@ final class WriteTxn {
             leases.attach(lease, sharedKey);
         }
         changes.add(new Change(Change.Type.PUT, sharedKey, UnsafeByteOperations.unsafeWrap(row), made.version() == 1));
-        return rows.add(previous, main - 1);
+        return previous;
     }
 
     private static PutResponse putResponse(ResponseHeader header, ResponseRows previous) {
@@ -240,9 +233,8 @@ final class WriteTxn {
         List<byte[]> keys = new ArrayList<>();
         view().scan(span, Long.MAX_VALUE, found -> keys.add(found.key()));
         ResponseRows previous = request.getPrevKv() && context.answered()
-                ? ResponseRows.of(rowsIn(span), DeleteRangeResponse.PREV_KVS_FIELD_NUMBER, Projection.WHOLE, view()) : ResponseRows.NOTHING;
+                ? rows.previous(span, DeleteRangeResponse.PREV_KVS_FIELD_NUMBER, view(), main - 1) : rows.none();
         keys.forEach(this::deleteKey);
-        rows.add(previous, main - 1);
         return DeleteRangeResponse.newBuilder().setHeader(PartialResponse.innerHeader(revision())).setDeleted(keys.size())
                 .addAllPrevKvs(previous.messages()).build();
     }
@@ -292,15 +284,6 @@ final class WriteTxn {
     /** The revision that a request inside of the transaction sees and returns. */
     private long revision() {
         return changes.isEmpty() ? main - 1 : main;
-    }
-
-    private RevisionList rowsIn(Span span) {
-        RevisionList found = new RevisionList();
-        view().scan(span, Long.MAX_VALUE, key -> {
-            found.add(key.main(), key.sub());
-            return true;
-        });
-        return found;
     }
 
     /** Makes the revision, if anything was changed, and returns the newest. */

@@ -3,9 +3,11 @@ package io.tenon.mvcc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.mvcc.read.ListMemory;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.Ranges;
 import io.tenon.mvcc.read.StoredKeyValue;
+import io.tenon.testkit.state.FakeAnswerMemory;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
@@ -76,7 +78,7 @@ class ConcurrentReadersTest {
     }
 
     private static long check(MvccView view, long at) {
-        Ranges.Found found = Ranges.read(ALL.toBuilder().setRevision(Math.max(at, 0)).build(), view);
+        Ranges.Found found = Ranges.read(ALL.toBuilder().setRevision(Math.max(at, 0)).build(), view, ListMemory.ofRead(new FakeAnswerMemory(1 << 20)));
         long expected = at <= 0 ? view.revision() : at;
         if (expected < 2) {
             return expected;

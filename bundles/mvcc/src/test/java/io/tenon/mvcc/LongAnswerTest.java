@@ -10,11 +10,13 @@ import com.google.protobuf.Parser;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
+import io.tenon.api.StatusCode;
 import io.tenon.api.answer.LongAnswer;
 import io.tenon.api.answer.LongReply;
 import io.tenon.api.kv.RangeResult;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.DeleteRangeResponse;
+import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.PutResponse;
 import io.tenon.wire.etcdserverpb.RangeRequest;
@@ -24,10 +26,12 @@ import io.tenon.wire.etcdserverpb.TxnRequest;
 import io.tenon.wire.etcdserverpb.TxnResponse;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Answers that are longer than what the node holds of them. */
@@ -225,6 +229,21 @@ class LongAnswerTest {
     }
 
     @Test
+    void writesOfOneStepHoldFewRowsTogether() {
+        node.put("a", "x".repeat(60_000));
+        node.put("b", "small");
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        txn.addSuccessBuilder().getRequestPutBuilder().setKey(MvccNode.bytes("c"));
+        txn.addSuccessBuilder().getRequestRangeBuilder().setKey(MvccNode.bytes("a"));
+        InternalRaftRequest large = InternalRaftRequest.newBuilder().setTxn(txn).build();
+        txn.getSuccessBuilder(1).getRequestRangeBuilder().setKey(MvccNode.bytes("b"));
+        assertEquals(4, IntStream.range(0, 100).filter(_ -> node.state.applyUnpublished(large, true) instanceof TxnResponse).count());
+        assertTrue(node.state.applyUnpublished(InternalRaftRequest.newBuilder().setTxn(txn).build(), true) instanceof TxnResponse);
+        node.state.publish();
+        assertTrue(node.state.applyUnpublished(large, true) instanceof TxnResponse);
+    }
+
+    @Test
     void largePreviousValueIsReturned() throws Exception {
         node.put("a", "x".repeat(1 << 20));
         PutRequest again = PutRequest.newBuilder().setKey(MvccNode.bytes("a")).setPrevKv(true).build();
@@ -242,6 +261,50 @@ class LongAnswerTest {
         node.workers.runAll();
         assertEquals(Optional.of(Refusals.REQUEST_CANCELED), client.refusal);
         assertEquals(0, node.memory.takenBytes());
+    }
+
+    @Test
+    void listStaysReservedWhileAClosedAnswerWaits() {
+        fill();
+        node.putAll(IntStream.range(KEYS, 2_000).mapToObj(LongAnswerTest::key).toList(), _ -> "v");
+        Client<RangeResult> client = ask(reply -> node.mvcc.range(ALL, MvccNode.CALLER, reply));
+        node.memory.pause();
+        client.answer.orElseThrow().next(client);
+        node.memory.lists().reclaim();
+        assertEquals(Optional.empty(), client.refusal, "the client is not the cause of the delay");
+        client.answer.orElseThrow().close();
+        assertTrue(node.memory.lists().takenBytes() > 0);
+        node.memory.resume();
+        node.workers.runAll();
+        assertEquals(0, node.memory.lists().takenBytes());
+        assertEquals(0, node.memory.takenBytes());
+    }
+
+    @Test
+    void unreadAnswerLosesItsList() {
+        fill();
+        Client<TxnResponse> client = ask(reply -> node.mvcc.txn(TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(5,
+                RequestOp.newBuilder().setRequestRange(ALL).build())).build(), MvccNode.CALLER, reply));
+        client.takeOne();
+        node.memory.lists().reclaim();
+        assertEquals(StatusCode.RESOURCE_EXHAUSTED, client.refusal.orElseThrow().code());
+        assertEquals(0, node.memory.lists().takenBytes());
+    }
+
+    @Test
+    void transactionHoldsFewOfItsRows() throws Exception {
+        node.put("a", "x".repeat(60_000));
+        node.put("b", "x".repeat(100_000));
+        TxnRequest.Builder gets = TxnRequest.newBuilder();
+        for (int i = 0; i < 100; i++) {
+            gets.addSuccessBuilder().getRequestRangeBuilder().setKey(MvccNode.bytes(i % 2 == 0 ? "a" : "b"));
+        }
+        Client<TxnResponse> client = ask(reply -> node.mvcc.txn(gets.build(), MvccNode.CALLER, reply));
+        int heldBytes = client.answer.orElseThrow().outline().orElseThrow().getSerializedSize();
+        assertTrue(heldBytes < 300_000 && heldBytes < node.memory.lists().takenBytes(), heldBytes + " bytes are held");
+        assertEquals(8_000_000, client.takeAll(TxnResponse.parser()).getResponsesList().stream()
+                .mapToInt(get -> get.getResponseRange().getKvs(0).getValue().size()).sum());
+        assertEquals(0, node.memory.lists().takenBytes());
     }
 
     @Test

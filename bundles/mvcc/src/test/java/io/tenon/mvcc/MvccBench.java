@@ -1,12 +1,15 @@
 package io.tenon.mvcc;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.answer.AnswerMemory;
 import io.tenon.api.config.Compat;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.mvcc.index.KeyIndex;
 import io.tenon.mvcc.index.KeyVersion;
+import io.tenon.mvcc.read.ListMemory;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.Ranges;
+import io.tenon.mvcc.read.WriteResponses;
 import io.tenon.spi.state.AlarmPort;
 import io.tenon.spi.state.ApplyContext;
 import io.tenon.spi.state.Change;
@@ -22,6 +25,7 @@ import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.RowKeys;
 import io.tenon.spi.storage.RowVisitor;
+import io.tenon.testkit.state.FakeAnswerMemory;
 import io.tenon.testkit.state.FakeLeases;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest;
@@ -39,6 +43,7 @@ import java.util.function.IntConsumer;
  * first rounds warm up; the last is the one to read. Times are CPU of the working thread, so that a busy machine does not change them much.
  */
 public final class MvccBench {
+    private static final AnswerMemory MEMORY = new FakeAnswerMemory(1 << 30);
     private static final int KEY_BYTES = 32;
     private static final int VALUE_BYTES = 256;
     private static final int ROUNDS = 3;
@@ -74,14 +79,15 @@ public final class MvccBench {
         System.out.printf("%-28s %8d bytes beside rows%n", "heap per key", heap / keys);
         time("put known key", keys / 2, i -> put(key(random.nextInt(keys))));
         MvccView view = keyspace.freeze(context);
-        time("range of one key", keys / 2, i -> Ranges.read(RangeRequest.newBuilder().setKey(wrap(key(random.nextInt(keys)))).build(), view));
+        time("range of one key", keys / 2,
+                i -> Ranges.read(RangeRequest.newBuilder().setKey(wrap(key(random.nextInt(keys)))).build(), view, ListMemory.ofRead(MEMORY)));
         KeyVersion found = new KeyVersion();
         time("index lookup", keys, i -> view.index().find(key(random.nextInt(keys)), Long.MAX_VALUE, found));
         RangeRequest page = RangeRequest.newBuilder().setKey(wrap(new byte[1])).setRangeEnd(wrap(new byte[1])).setLimit(500).build();
-        time("range of 500 of all", 200, i -> Ranges.read(page, view));
+        time("range of 500 of all", 200, i -> Ranges.read(page, view, ListMemory.ofRead(MEMORY)));
         RangeRequest count = page.toBuilder().clearLimit().setCountOnly(true).build();
-        time("count of all", 200, i -> Ranges.read(count, view));
-        time("count of all, half back", 10, i -> Ranges.read(count.toBuilder().setRevision(keys / 2).build(), view));
+        time("count of all", 200, i -> Ranges.read(count, view, ListMemory.ofRead(MEMORY)));
+        time("count of all, half back", 10, i -> Ranges.read(count.toBuilder().setRevision(keys / 2).build(), view, ListMemory.ofRead(MEMORY)));
         time("restore, all rows", 1, i -> Restore.from(context, new FakeLeases()));
         keyspace.compacted(keyspace.revision());
         int[] dropped = {0};
@@ -104,7 +110,7 @@ public final class MvccBench {
 
     private void put(byte[] key) {
         PutRequest request = PutRequest.newBuilder().setKey(wrap(key)).setValue(value).build();
-        new WriteTxn(context, keyspace, counts).put(request);
+        new WriteTxn(context, keyspace, counts, new WriteResponses(MEMORY).next()).put(request);
         if (keyspace.revision() % batch == 0) {
             keyspace.freeze(context);
         }

@@ -32,10 +32,13 @@ import io.tenon.wire.etcdserverpb.TxnResponse;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Gatherers;
 
 /** A keyspace with everything around it driven by hand. Calls return when the answer is there. */
 final class MvccNode {
@@ -126,6 +129,16 @@ final class MvccNode {
 
     void put(String key, String value) {
         put(PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build()).answer();
+    }
+
+    /** Puts up to 4,096 different keys in one revision. */
+    void putAll(List<String> keys, UnaryOperator<String> values) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        for (List<String> some : keys.stream().gather(Gatherers.windowFixed(64)).toList()) {
+            TxnRequest.Builder nested = txn.addSuccessBuilder().getRequestTxnBuilder();
+            some.forEach(key -> nested.addSuccessBuilder().getRequestPutBuilder().setKey(bytes(key)).setValue(bytes(values.apply(key))));
+        }
+        txn(txn.build()).answer();
     }
 
     void delete(String key) {

@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.StatusCode;
-import io.tenon.mvcc.read.RangeSelection;
+import io.tenon.api.kv.RangeResult;
 import io.tenon.mvcc.read.Ranges;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
@@ -16,6 +17,7 @@ import io.tenon.wire.etcdserverpb.RangeResponse;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -45,6 +47,26 @@ class SortedRangeTest {
         assertEquals(MvccNode.message(node.range(request.toBuilder().setSortOrder(SortOrder.ASCEND).build()).answer()), found);
     }
 
+    /** More keys than are sorted at once, with many equal versions and values. */
+    @ParameterizedTest
+    @EnumSource(names = {"KEY", "VERSION", "CREATE", "MOD", "VALUE"})
+    void limitKeepsTheFirstKeysOfTheWholeOrder(SortTarget target) {
+        Random random = new Random(3);
+        for (int txn = 0; txn < 12; txn++) {
+            node.putAll(random.ints(500, 0, 4_000).distinct().mapToObj(key -> "k" + key).toList(), _ -> "v" + random.nextInt(20));
+        }
+        for (SortOrder order : List.of(SortOrder.ASCEND, SortOrder.DESCEND)) {
+            RangeRequest.Builder request = FIRST.toBuilder().setSortTarget(target).setSortOrder(order);
+            List<ByteString> all = node.range(request.setLimit(0).build()).answer().kvs();
+            for (int limit : List.of(1, 512, 513, 1_100, all.size() - 1, all.size())) {
+                RangeResult first = node.range(request.setLimit(limit).build()).answer();
+                assertEquals(all.subList(0, limit), first.kvs());
+                assertEquals(limit < all.size(), first.more());
+                assertEquals(all.size(), first.count());
+            }
+        }
+    }
+
     @Test
     void sortedRangeDoesNotRunOnEventLoop() {
         assertTrue(Ranges.isShort(FIRST, 1));
@@ -54,7 +76,8 @@ class SortedRangeTest {
     /** Only the member whose client waits reads the range, so its refusal must not keep that member from writing. */
     @Test
     void refusedSortDoesNotStopWritesOfTransaction() {
-        for (int key = 0; key <= RangeSelection.MOST_SORTED_BYTES / VALUE_BYTES; key++) {
+        node.memory.lists().limit(4 * VALUE_BYTES);
+        for (int key = 0; key <= 4; key++) {
             node.put("large" + key, "x".repeat(VALUE_BYTES));
         }
         MvccNode other = node.restarted();

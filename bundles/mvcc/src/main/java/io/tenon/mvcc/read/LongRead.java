@@ -39,7 +39,7 @@ public final class LongRead {
     private static final Refusal NO_PIECES = Refusal.of(StatusCode.RESOURCE_EXHAUSTED,
             "etcdserver: the answer is too large for one message, request fewer keys at a time");
 
-    private static final Refusal NOT_TAKEN = Refusal.of(StatusCode.RESOURCE_EXHAUSTED,
+    static final Refusal NOT_TAKEN = Refusal.of(StatusCode.RESOURCE_EXHAUSTED,
             "etcdserver: the client did not read the answer in time, and others wait for its memory");
 
     private final Reads reads;
@@ -48,13 +48,10 @@ public final class LongRead {
     private final ViewPin viewPin;
     private final List<RowPieces> listings;
     private final RowCacheBudget cacheBudget;
-    /** Memory for the list of rows, if it is long. */
-    private Optional<Share> places = Optional.empty();
+    private final ListMemory listMemory;
     private int measured;
-    /** The rows are known to be more than one turn reads. */
-    private boolean exceedsTurn;
-    /** Runs when other answers need the memory. */
-    private volatile Runnable onReclaim = this::close;
+    /** The rows are not to be held, if the client takes pieces. */
+    private boolean prefersPieces;
 
     /**
      * The parts that every long read uses.
@@ -66,10 +63,11 @@ public final class LongRead {
 
     /** Begins, and measures the first rows of the view. Called on a worker. */
     public static LongRead begin(Tools tools, PartialResponse partialResponse, MvccView view) {
-        LongRead read = later(tools, partialResponse, view);
+        LongRead read = new LongRead(tools, partialResponse, tools.reads.hold(partialResponse.revision(), view));
         try {
-            read.exceedsTurn = read.listings.stream().anyMatch(rows -> rows.exceeds(view, TURN_BYTES));
-            if (read.placesBytes() <= AnswerMemory.FREE_BYTES && !read.exceedsTurn) {
+            // Holding such rows would save no read, because the summaries give the length. It would fill the heap, and read them before their turn.
+            read.prefersPieces = read.listings.stream().anyMatch(rows -> rows.exceeds(view, TURN_BYTES));
+            if (partialResponse.memory().usedBytes() <= AnswerMemory.FREE_BYTES && !read.prefersPieces) {
                 read.measure(view);
             }
             return read;
@@ -79,9 +77,11 @@ public final class LongRead {
         }
     }
 
-    /** Begins without reading yet. Thread-safe that has the view. */
+    /** Begins the answer of a write without reading yet. A whole answer would wait for its event loop uncounted, so this one is sent in pieces. */
     public static LongRead later(Tools tools, PartialResponse partialResponse, MvccView view) {
-        return new LongRead(tools, partialResponse, tools.reads.hold(partialResponse.revision(), view));
+        LongRead read = new LongRead(tools, partialResponse, tools.reads.hold(partialResponse.revision(), view));
+        read.prefersPieces = true;
+        return read;
     }
 
     private LongRead(Tools tools, PartialResponse partialResponse, ViewPin viewPin) {
@@ -91,6 +91,7 @@ public final class LongRead {
         this.viewPin = viewPin;
         listings = partialResponse.rows();
         cacheBudget = new RowCacheBudget(memory, listings);
+        listMemory = partialResponse.memory();
         listings.stream().filter(RowPieces::isMeasured).forEach(rowPieces -> cacheBudget.hasRoom((int) rowPieces.sizeBytes()));
     }
 
@@ -100,30 +101,12 @@ public final class LongRead {
      * @param whole makes it of rows that are all held; empty when they are not any more
      */
     public <T> void answer(Reply<T> reply, Supplier<Optional<T>> whole) {
-        if (exceedsTurn && reply instanceof LongReply<T>) {
-            // The summaries give the length, so holding the rows would save no read. It would fill the heap, and read them before their pieces get a turn.
+        if (prefersPieces && reply instanceof LongReply<T>) {
             cacheBudget.stop();
         }
-        if (placesBytes() <= AnswerMemory.FREE_BYTES) {
-            turn(reply, whole);
-            return;
-        }
-        memory.take(placesBytes(), () -> onReclaim.run(), new Reply<>() {
-            @Override
-            public void accept(Share share) {
-                places = Optional.of(share);
-                turn(reply, whole);
-            }
-
-            @Override
-            public void refuse(Refusal refusal) {
-                end(reply, refusal);
-            }
-        });
-    }
-
-    private long placesBytes() {
-        return listings.stream().mapToLong(RowPieces::heapBytes).sum();
+        // Measuring waits only for workers, and the client must not lose its answer for that.
+        listMemory.onReclaim(listMemory::touch);
+        turn(reply, whole);
     }
 
     private <T> void turn(Reply<T> reply, Supplier<Optional<T>> whole) {
@@ -132,10 +115,7 @@ public final class LongRead {
         } else if (isMeasured()) {
             deliver(reply, whole);
         } else {
-            reads.readOn(viewPin, this::measure, reply.<Long>step(_ -> {
-                places.ifPresent(Share::touch);
-                turn(reply, whole);
-            }, refusal -> end(reply, refusal)));
+            reads.readOn(viewPin, this::measure, reply.<Long>step(_ -> turn(reply, whole), refusal -> end(reply, refusal)));
         }
     }
 
@@ -203,9 +183,13 @@ public final class LongRead {
 
     /** Releases rows and memory. Thread-safe. Idempotent. */
     void close() {
+        releaseRows();
+        listMemory.release();
+    }
+
+    private void releaseRows() {
         reads.release(viewPin);
         cacheBudget.stop();
-        places.ifPresent(Share::release);
     }
 
     /** An encoded piece, and the memory that it takes. */
@@ -225,11 +209,20 @@ public final class LongRead {
         private final Queue<ReadPiece> readAhead = new ConcurrentLinkedQueue<>();
         private volatile Optional<Taker> last = Optional.empty();
         private volatile boolean closed;
+        /** A piece waits for memory or a worker. That queue refers to the lists, so their memory stays reserved even if the answer is closed. */
+        private volatile boolean reading;
 
         Pieces(EncodedResponse response) {
             parts = response.all();
             sizeBytes = response.sizeBytes();
-            onReclaim = this::giveUp;
+            listMemory.touch();
+            listMemory.onReclaim(() -> {
+                if (reading) {
+                    listMemory.touch();
+                } else {
+                    giveUp();
+                }
+            });
         }
 
         /** Ends the answer: the client does not read it, and others wait for the memory. */
@@ -290,34 +283,34 @@ public final class LongRead {
         }
 
         private void readAgain(RowPieces rows, int wanted, List<ByteString> bytes, Taker taker) {
-            memory.take(rows.pieceBytes(wanted), this::giveUp, new Reply<>() {
-                @Override
-                public void accept(Share share) {
-                    List<Share> shares = withSharesAhead(share, rows, wanted);
-                    reads.readOn(viewPin, view -> rows.readPieces(wanted, shares.size(), view), new Reply<List<ByteString>>() {
-                        @Override
-                        public void accept(List<ByteString> encoded) {
-                            for (int ahead = 1; ahead < encoded.size(); ahead++) {
-                                readAhead.add(new ReadPiece(encoded.get(ahead), shares.get(ahead)));
-                            }
-                            bytes.add(encoded.getFirst());
-                            takeBytes(bytes);
-                            give(bytes, Optional.of(share), taker);
-                        }
-
-                        @Override
-                        public void refuse(Refusal refusal) {
-                            shares.forEach(Share::release);
-                            taker.failed(refusal);
-                        }
-                    });
-                }
-
-                @Override
-                public void refuse(Refusal refusal) {
+            reading = true;
+            memory.take(rows.pieceBytes(wanted), this::giveUp, Reply.of(share -> {
+                List<Share> shares = withSharesAhead(share, rows, wanted);
+                reads.readOn(viewPin, view -> rows.readPieces(wanted, shares.size(), view), Reply.<List<ByteString>>of(encoded -> {
+                    for (int ahead = 1; ahead < encoded.size(); ahead++) {
+                        readAhead.add(new ReadPiece(encoded.get(ahead), shares.get(ahead)));
+                    }
+                    bytes.add(encoded.getFirst());
+                    takeBytes(bytes);
+                    endReading();
+                    give(bytes, Optional.of(share), taker);
+                }, refusal -> {
+                    shares.forEach(Share::release);
+                    endReading();
                     taker.failed(refusal);
-                }
-            });
+                }));
+            }, refusal -> {
+                endReading();
+                taker.failed(refusal);
+            }));
+        }
+
+        private void endReading() {
+            listMemory.touch();
+            reading = false;
+            if (closed) {
+                listMemory.release();
+            }
         }
 
         /** The share of a piece, and those of the following pieces for which memory is free. */
@@ -357,7 +350,7 @@ public final class LongRead {
             untaken.forEach(share -> share.ifPresent(Share::touch));
             readAhead.forEach(read -> read.share.touch());
             cacheBudget.touch();
-            places.ifPresent(Share::touch);
+            listMemory.touch();
         }
 
         private void freeUntaken() {
@@ -373,7 +366,10 @@ public final class LongRead {
         public void close() {
             closed = true;
             freeUntaken();
-            LongRead.this.close();
+            releaseRows();
+            if (!reading) {
+                listMemory.release();
+            }
         }
     }
 }

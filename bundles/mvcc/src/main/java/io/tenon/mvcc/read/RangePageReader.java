@@ -6,6 +6,7 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
 import io.tenon.api.answer.AnswerMemory.Share;
 import io.tenon.api.kv.RangePages;
+import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,9 @@ public final class RangePageReader implements RangePages {
     private static final int MOST_ROWS = 4096;
 
     private final LongRead.Tools tools;
-    private final RangeSelection selection;
+    private final ListMemory listMemory;
+    /** Empty once its memory is released. */
+    private volatile Optional<RangeSelection> selection;
     private final Projection projection;
     private final ResponseHeader header;
     private final ViewPin viewPin;
@@ -30,30 +33,44 @@ public final class RangePageReader implements RangePages {
     /** For the page that was given last. */
     private Optional<Share> share = Optional.empty();
 
-    /**
-     * @param header of the last page
-     * @param viewPin   of the rows; released at the end
-     */
-    public RangePageReader(LongRead.Tools tools, RangeSelection selection, Projection projection, ResponseHeader header, ViewPin viewPin) {
+    /** Collects the list of rows. The memory for it stays reserved until the reader is closed, or is idle while other answers wait. */
+    public RangePageReader(LongRead.Tools tools, Start start, ListMemory listMemory) {
+        long at = start.view.readRevision(start.request.getRevision());
+        RangeSelection found = Ranges.select(start.request, start.view, at, listMemory);
+        listMemory.reserve(found.rows().heapBytes());
+        listMemory.trim();
         this.tools = tools;
-        this.selection = selection;
-        this.projection = projection;
-        this.header = header;
-        this.viewPin = viewPin;
+        this.listMemory = listMemory;
+        selection = Optional.of(found);
+        projection = Ranges.shape(start.request);
+        header = start.header;
+        viewPin = tools.reads().hold(at, start.view);
+        listMemory.onReclaim(this::close);
+    }
+
+    /** @param header of the last page */
+    public record Start(RangeRequest request, MvccView view, ResponseHeader header) {
     }
 
     @Override
     public void next(Reply<Page> reply) {
         free();
-        if (selection.rows().size() == 0) {
-            reply.accept(page(List.of()));
+        Optional<RangeSelection> held = selection;
+        if (held.isEmpty()) {
+            reply.refuse(LongRead.NOT_TAKEN);
             return;
         }
+        if (held.get().rows().size() == 0) {
+            reply.accept(page(held.get(), List.of()));
+            return;
+        }
+        listMemory.touch();
         tools.memory().take(2 * PAGE_BYTES, this::free, new Reply<>() {
             @Override
             public void accept(Share granted) {
                 hold(granted);
-                tools.reads().readOn(viewPin, RangePageReader.this::read, reply);
+                tools.reads().readOn(viewPin, RangePageReader.this::read,
+                        reply.step(reply::accept, refusal -> reply.refuse(selection.isEmpty() ? LongRead.NOT_TAKEN : refusal)));
             }
 
             @Override
@@ -77,7 +94,8 @@ public final class RangePageReader implements RangePages {
     }
 
     private Page read(MvccView view) {
-        RevisionList all = selection.rows();
+        RangeSelection held = selection.orElseThrow(LongRead.NOT_TAKEN::asException);
+        RevisionList all = held.rows();
         int to = Math.min(all.size(), given + rows);
         byte[][] found = new byte[to - given][];
         long[] bytes = {0};
@@ -97,17 +115,19 @@ public final class RangePageReader implements RangePages {
         }
         given += kvs.size();
         rows = Math.clamp((long) PAGE_BYTES * kvs.size() / Math.max(1, pageBytes), 1, MOST_ROWS);
-        return page(kvs);
+        return page(held, kvs);
     }
 
-    private Page page(List<ByteString> kvs) {
-        return given < selection.rows().size() ? new Page.Part(kvs) : new Page.End(kvs, header, selection.more(), selection.count());
+    private Page page(RangeSelection held, List<ByteString> kvs) {
+        return given < held.rows().size() ? new Page.Part(kvs) : new Page.End(kvs, header, held.more(), held.count());
     }
 
     @Override
     public void close() {
+        selection = Optional.empty();
         free();
         tools.reads().release(viewPin);
+        listMemory.release();
     }
 
     /**

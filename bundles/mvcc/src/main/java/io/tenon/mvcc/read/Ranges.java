@@ -1,5 +1,6 @@
 package io.tenon.mvcc.read;
 
+import io.tenon.api.answer.AnswerMemory;
 import io.tenon.mvcc.index.KeyVersion;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest.SortOrder;
@@ -29,34 +30,49 @@ public final class Ranges {
         return oneKey || few;
     }
 
-    public static Found read(RangeRequest request, MvccView view) {
-        long at = view.readRevision(request.getRevision());
-        Span span = Span.of(request);
-        if (request.getCountOnly()) {
-            return new Found(ResponseRows.NOTHING, false, view.count(span, at), at);
-        }
-        if (span.isKey() && !filters(request)) {
-            return one(view, span.from(), at, shape(request));
-        }
-        RangeSelection selection = select(request, view, at);
-        ResponseRows rows = ResponseRows.of(selection.rows(), RangeResponse.KVS_FIELD_NUMBER, shape(request), view);
-        return new Found(rows, selection.more(), selection.count(), at);
+    /** A range that is a request of its own. If its rows are a listing, the memory for that stays reserved. */
+    public static Found read(RangeRequest request, MvccView view, ListMemory memory) {
+        return isOneKey(request) ? one(request, view, AnswerMemory.FREE_BYTES) : read(request, view, memory, AnswerMemory.FREE_BYTES);
     }
 
-    /** The rows of the answer, in its order. */
-    public static RangeSelection select(RangeRequest request, MvccView view, long at) {
-        Span span = Span.of(request);
-        return sorts(request) || filters(request) ? RangeSelection.arranged(request, view, span, at)
-                : RangeSelection.inOrder(request.getLimit(), view, span, at);
+    /** @param maxInlineBytes longer rows become a listing, and none of them is held */
+    static Found read(RangeRequest request, MvccView view, ListMemory memory, int maxInlineBytes) {
+        if (isOneKey(request)) {
+            Found one = one(request, view, maxInlineBytes);
+            return one.rows.listing().map(held -> new Found(ResponseRows.later(held.unread(), memory), false, one.count, one.atRevision)).orElse(one);
+        }
+        long at = view.readRevision(request.getRevision());
+        if (request.getCountOnly()) {
+            return new Found(ResponseRows.NOTHING, false, view.count(Span.of(request), at), at);
+        }
+        RangeSelection selection = select(request, view, at, memory);
+        RowPieces listing = new RowPieces(selection.rows(), RangeResponse.KVS_FIELD_NUMBER, shape(request));
+        return new Found(ResponseRows.of(listing, view, memory, maxInlineBytes), selection.more(), selection.count(), at);
+    }
+
+    /** The rows of the answer, in its order. The caller reserves the memory of their list again if it keeps them. */
+    static RangeSelection select(RangeRequest request, MvccView view, long at, ListMemory memory) {
+        RangeSelection.Source source = new RangeSelection.Source(view, Span.of(request), at);
+        long usedBytes = memory.usedBytes();
+        RangeSelection selection = sorts(request) || filters(request) ? RangeSelection.arranged(source, request, memory)
+                : RangeSelection.inOrder(source, request.getLimit(), memory);
+        memory.rewindTo(usedBytes);
+        return selection;
+    }
+
+    private static boolean isOneKey(RangeRequest request) {
+        return request.getRangeEnd().isEmpty() && !request.getCountOnly() && !filters(request);
     }
 
     /** One key, as most requests ask for. */
-    private static Found one(MvccView view, byte[] key, long at, Projection projection) {
+    private static Found one(RangeRequest request, MvccView view, int maxInlineBytes) {
+        long at = view.readRevision(request.getRevision());
         KeyVersion found = new KeyVersion();
-        boolean exists = view.index().find(key, at, found);
-        ResponseRows row = exists ? ResponseRows.one(found.main(), found.sub(), RangeResponse.KVS_FIELD_NUMBER, projection, view.row(found.main(), found.sub()))
-                : ResponseRows.NOTHING;
-        return new Found(row, false, exists ? 1 : 0, at);
+        if (!view.index().find(request.getKey().toByteArray(), at, found)) {
+            return new Found(ResponseRows.NOTHING, false, 0, at);
+        }
+        byte[] shown = shape(request).of(view.row(found.main(), found.sub()));
+        return new Found(ResponseRows.one(found, shape(request), shown, maxInlineBytes), false, 1, at);
     }
 
     /** Keys without values keep their lease in every version. etcd 3.7 omits it, which is a bug (ADR 57). */

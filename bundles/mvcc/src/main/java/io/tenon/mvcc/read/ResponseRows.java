@@ -2,9 +2,9 @@ package io.tenon.mvcc.read;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.tenon.api.answer.AnswerMemory;
+import io.tenon.mvcc.index.KeyVersion;
+import io.tenon.wire.etcdserverpb.RangeResponse;
 import io.tenon.wire.mvccpb.KeyValue;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,40 +19,29 @@ public record ResponseRows(List<ByteString> kvs, Optional<RowPieces> listing) {
     /** More rows than this are not read at once, however small they are. */
     private static final int MANY = 1024;
 
-    /** One row, which was read already. */
-    static ResponseRows one(long main, long sub, int field, Projection projection, byte[] row) {
-        byte[] shown = projection.of(row);
-        if (shown.length <= AnswerMemory.FREE_BYTES) {
+    /** The only row of a range, which was read already. */
+    static ResponseRows one(KeyVersion key, Projection projection, byte[] shown, int maxInlineBytes) {
+        if (shown.length <= maxInlineBytes) {
             return new ResponseRows(List.of(UnsafeByteOperations.unsafeWrap(shown)), Optional.empty());
         }
         RevisionList only = new RevisionList();
-        only.add(main, sub);
-        return new ResponseRows(List.of(), Optional.of(RowPieces.ofRead(only, field, projection, shown)));
+        only.add(key.main(), key.sub());
+        return new ResponseRows(List.of(), Optional.of(RowPieces.ofRead(only, RangeResponse.KVS_FIELD_NUMBER, projection, shown)));
     }
 
-    /**
-     * Reads the rows if they are few and small.
-     *
-     * @param field of the response that shows them
-     */
-    public static ResponseRows of(RevisionList revisionList, int field, Projection projection, MvccView view) {
-        int size = revisionList.size();
-        if (size == 0) {
+    /** Reads the rows if they are few and small, and reserves the memory of their listing otherwise. */
+    static ResponseRows of(RowPieces listing, MvccView view, ListMemory memory, int maxInlineBytes) {
+        if (listing.size() == 0) {
             return NOTHING;
         }
-        if (size > MANY) {
-            return new ResponseRows(List.of(), Optional.of(new RowPieces(revisionList, field, projection)));
-        }
-        ByteString[] kvs = new ByteString[size];
-        long[] bytes = {0};
-        RowFetch.fetch(view, revisionList, 0, size, (position, row) -> {
-            byte[] shown = projection.of(row);
-            bytes[0] += shown.length;
-            kvs[position] = UnsafeByteOperations.unsafeWrap(shown);
-            return bytes[0] <= AnswerMemory.FREE_BYTES;
-        });
-        return bytes[0] <= AnswerMemory.FREE_BYTES ? new ResponseRows(Arrays.asList(kvs), Optional.empty())
-                : new ResponseRows(List.of(), Optional.of(new RowPieces(revisionList, field, projection)));
+        Optional<List<ByteString>> kvs = listing.size() > MANY ? Optional.empty() : listing.readIfWithin(view, maxInlineBytes);
+        return kvs.isPresent() ? new ResponseRows(kvs.get(), Optional.empty()) : later(listing, memory);
+    }
+
+    /** Rows that are read while the answer is sent. */
+    static ResponseRows later(RowPieces listing, ListMemory memory) {
+        memory.reserve(listing.heapBytes());
+        return new ResponseRows(List.of(), Optional.of(listing));
     }
 
     /** The small ones as messages. */

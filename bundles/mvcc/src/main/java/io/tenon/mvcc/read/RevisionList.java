@@ -16,6 +16,12 @@ public final class RevisionList {
     /** Empty as long as all are zero: a put of its own. */
     private int[] subs = new int[0];
 
+    /** The most that a list of this many rows takes, if none of their revisions is above the given one. */
+    static long maxHeapBytes(long rows, long revision) {
+        // While the list changes to whole revisions, it has all three arrays.
+        return rows * (revision <= Integer.MAX_VALUE ? 2 * Integer.BYTES : 2 * Integer.BYTES + Long.BYTES);
+    }
+
     public void add(long main, long sub) {
         if (size == 0) {
             base = main;
@@ -49,17 +55,20 @@ public final class RevisionList {
 
     private void grow() {
         int room = Math.max(near.length, far.length);
-        if (size < room) {
-            return;
+        if (size == room) {
+            resize(room + (room >> 1) + 1);
         }
-        int more = room + (room >> 1);
+    }
+
+    /** Makes space for exactly this many rows, which are no fewer than the list has. */
+    void resize(int rows) {
         if (far.length == 0) {
-            near = Arrays.copyOf(near, more);
+            near = Arrays.copyOf(near, rows);
         } else {
-            far = Arrays.copyOf(far, more);
+            far = Arrays.copyOf(far, rows);
         }
         if (subs.length > 0) {
-            subs = Arrays.copyOf(subs, more);
+            subs = Arrays.copyOf(subs, rows);
         }
     }
 
@@ -69,6 +78,11 @@ public final class RevisionList {
 
     long main(int i) {
         return far.length == 0 ? base + near[i] : far[i];
+    }
+
+    /** False if all sub revisions are zero. */
+    boolean hasSubs() {
+        return subs.length > 0;
     }
 
     long sub(int i) {
@@ -83,6 +97,7 @@ public final class RevisionList {
     /** The same rows in another order, or some of them. */
     RevisionList pick(int[] order, int count) {
         RevisionList picked = new RevisionList();
+        picked.resize(count);
         for (int i = 0; i < count; i++) {
             picked.add(main(order[i]), sub(order[i]));
         }

@@ -3,6 +3,7 @@ package io.tenon.mvcc.read;
 import io.tenon.mvcc.index.RevisionRow;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.RowKeys;
+import java.util.Arrays;
 
 /**
  * Fetches the rows of many revisions. Keys that were written one after the other are adjacent in the store whatever their names, so
@@ -22,7 +23,7 @@ final class RowFetch {
     private final RevisionList revisionList;
     private final int first;
     private final Taker taker;
-    /** Positions behind the first, ascending by main revision. */
+    /** Positions behind the first, ascending by revision. */
     private final int[] order;
     private final boolean[] taken;
     private boolean going = true;
@@ -43,12 +44,23 @@ final class RowFetch {
         this.revisionList = revisionList;
         this.first = from;
         this.taker = taker;
-        long[] mains = new long[to - from];
-        for (int i = 0; i < mains.length; i++) {
-            mains[i] = revisionList.main(from + i);
+        order = ascending(revisionList, from, to);
+        taken = new boolean[to - from];
+    }
+
+    /** The order of the store: by main revision, and within a transaction by sub revision. */
+    private static int[] ascending(RevisionList list, int from, int to) {
+        long[] numbers = new long[to - from];
+        if (!list.hasSubs()) {
+            Arrays.setAll(numbers, i -> list.main(from + i));
+            return ArgSort.ascending(numbers, numbers.length);
         }
-        order = ArgSort.ascending(mains, mains.length);
-        taken = new boolean[mains.length];
+        Arrays.setAll(numbers, i -> list.sub(from + i));
+        int[] bySub = ArgSort.ascending(numbers, numbers.length);
+        Arrays.setAll(numbers, i -> list.main(from + bySub[i]));
+        int[] order = ArgSort.ascending(numbers, numbers.length);
+        Arrays.setAll(order, i -> bySub[order[i]]);
+        return order;
     }
 
     /** The rows of puts that the index knows, {@code [from, to)} of the list. */
@@ -77,6 +89,10 @@ final class RowFetch {
         return revisionList.main(first + order[i]);
     }
 
+    private long sub(int i) {
+        return revisionList.sub(first + order[i]);
+    }
+
     private void fetch(int from, int to) {
         if (to - from >= LEAST_CLUSTER && !isLarge(first + order[from])) {
             scan(from, to);
@@ -99,27 +115,16 @@ final class RowFetch {
         int[] next = {from};
         // Without an end, the engine need not cache what it reads.
         byte[] end = revisionList.size() > MOST_CACHED_ROWS ? NO_BOUND : RowKeys.first(main(to - 1) + 1);
-        view.rows().scan(Bucket.KEY, RowKeys.first(main(from)), end, (rowKey, row) -> {
+        view.rows().scan(Bucket.KEY, RowKeys.put(main(from), sub(from)), end, (rowKey, row) -> {
             long main = RowKeys.main(rowKey);
-            while (next[0] < to && main(next[0]) < main) {
-                next[0]++;
-            }
-            if (!RowKeys.isTombstone(rowKey)) {
-                take(next[0], to, rowKey, row);
+            long sub = RowKeys.sub(rowKey);
+            for (; going && next[0] < to && (main(next[0]) < main || main(next[0]) == main && sub(next[0]) <= sub); next[0]++) {
+                if (main(next[0]) == main && sub(next[0]) == sub && !RowKeys.isTombstone(rowKey)) {
+                    taken[order[next[0]]] = true;
+                    going = taker.row(first + order[next[0]], row);
+                }
             }
             return going && next[0] < to;
         });
-    }
-
-    /** Gives a row to the position it belongs to; those of one main revision are few. */
-    private void take(int from, int to, byte[] rowKey, byte[] row) {
-        long main = RowKeys.main(rowKey);
-        long sub = RowKeys.sub(rowKey);
-        for (int i = from; i < to && going && main(i) == main; i++) {
-            if (revisionList.sub(first + order[i]) == sub && !taken[order[i]]) {
-                taken[order[i]] = true;
-                going = taker.row(first + order[i], row);
-            }
-        }
     }
 }

@@ -27,6 +27,8 @@ public final class RowPieces {
     private static final int MAX_FORECAST_ROWS = 16 * WINDOW;
     /** A row of this size or larger is passed on as it is, and not copied into its piece. */
     private static final int OWN_PART_BYTES = 8 << 10;
+    /** The objects of a listing, and of its part in the encoded response. */
+    private static final int OBJECT_BYTES = 512;
 
     private final RevisionList revisionList;
     private final int field;
@@ -55,12 +57,30 @@ public final class RowPieces {
         return rowPieces;
     }
 
+    /** The same rows, none of which is measured or held. */
+    RowPieces unread() {
+        return new RowPieces(revisionList, field, projection);
+    }
+
     int size() {
         return revisionList.size();
     }
 
     long heapBytes() {
-        return revisionList.heapBytes();
+        return OBJECT_BYTES + revisionList.heapBytes();
+    }
+
+    /** Reads all rows without keeping them; empty if they are longer than this together. */
+    Optional<List<ByteString>> readIfWithin(MvccView view, int maxBytes) {
+        ByteString[] rows = new ByteString[size()];
+        long[] bytes = {0};
+        RowFetch.fetch(view, revisionList, 0, rows.length, (position, row) -> {
+            byte[] shown = projection.of(row);
+            bytes[0] += shown.length;
+            rows[position] = UnsafeByteOperations.unsafeWrap(shown);
+            return bytes[0] <= maxBytes;
+        });
+        return bytes[0] <= maxBytes ? Optional.of(Arrays.asList(rows)) : Optional.empty();
     }
 
     /** Encoded length of the measured rows. */

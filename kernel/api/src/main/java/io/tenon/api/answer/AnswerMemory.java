@@ -20,12 +20,27 @@ public interface AnswerMemory {
     /** Bytes taken now. */
     long takenBytes();
 
+    /** The largest share that is ever granted. */
+    long maxShareBytes();
+
+    /** The number of requests for a share that were refused. */
+    long refusedCount();
+
+    /**
+     * A second budget, for the lists that name the rows of answers. An answer holds its list while it waits for the memory of its next piece, so with one
+     * budget the lists could take all memory and wait for each other. The second budget returns itself.
+     */
+    AnswerMemory lists();
+
+    /** Takes a share ahead of the callers that wait, and up to twice the budget: for the answer of a write, which cannot wait. Empty counts as a refusal. */
+    Optional<Share> takeAhead(long bytes, Runnable reclaim);
+
     /** Takes a share if there is enough memory and no other caller waits. */
     Optional<Share> tryTake(long bytes, Runnable reclaim);
 
     /**
-     * Takes a share in the order of the calls: at once, or when others have released theirs. Refused with {@code ResourceExhausted} when too
-     * many wait or the wait takes too long. A share larger than the budget is granted once nothing else is taken.
+     * Takes a share in the order of the calls: at once, or when others have released theirs. Refused when too many wait, when the wait takes
+     * too long, or above {@link #maxShareBytes}. A share larger than the budget is granted once nothing else is taken.
      *
      * @param reclaim called when others wait and the share was not touched for long, because its client does not read: release the share soon
      */

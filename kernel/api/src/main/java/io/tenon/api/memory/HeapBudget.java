@@ -9,7 +9,9 @@ public enum HeapBudget {
     /** Rows that are applied, and that the engine has not saved yet. */
     UNSAVED_ROWS(8),
     /** Answers that clients have not read yet. */
-    ANSWERS(8);
+    ANSWERS(8),
+    /** The lists that name the rows of those answers, and the memory for sorting them. */
+    LISTS(8);
 
     /** The heap is divided into this many units. */
     private static final int UNITS = 64;

@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +24,7 @@ public final class ReadWorkers implements WorkerPool, AutoCloseable {
     private static final int URGENT_THREADS = 24;
 
     private final ThreadPoolExecutor executor;
+    private final LongAdder refused = new LongAdder();
     private final ThreadPoolExecutor diskExecutor = newPool("tenon-disk-", DISK_THREADS);
     private final ThreadPoolExecutor urgentExecutor = newPool("tenon-disk-urgent-", URGENT_THREADS);
     private final ShortReads shortReads = new TimedShortReads(work -> offer(diskExecutor, work), work -> offer(urgentExecutor, work), System::nanoTime);
@@ -46,6 +48,7 @@ public final class ReadWorkers implements WorkerPool, AutoCloseable {
     public void report(MetricSink sink) {
         sink.gauge("tenon_read_workers_waiting", "Long reads that wait for a thread.", executor.getQueue().size());
         sink.gauge("tenon_read_workers_waiting_limit", "Long reads that may wait; more are refused.", MOST_WAITING);
+        sink.counter("tenon_read_workers_refused_total", "Long reads that were refused because too many waited for a thread.", refused.sum());
         sink.gauge("tenon_short_reads_waiting", "Short reads that left their loop and wait for a thread.", diskExecutor.getQueue().size());
         sink.counter("tenon_short_reads_moved_total", "Short reads that left their loop, because recent ones were slow.", diskExecutor.getCompletedTaskCount());
     }
@@ -57,7 +60,11 @@ public final class ReadWorkers implements WorkerPool, AutoCloseable {
 
     @Override
     public boolean execute(Runnable work) {
-        return offer(executor, work);
+        boolean accepted = offer(executor, work);
+        if (!accepted) {
+            refused.increment();
+        }
+        return accepted;
     }
 
     private static boolean offer(Executor pool, Runnable work) {

@@ -1,6 +1,7 @@
 package io.tenon.runtime.member.service;
 
 import io.tenon.api.Refusal;
+import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
 import io.tenon.api.answer.AnswerMemory;
@@ -8,7 +9,6 @@ import io.tenon.api.memory.HeapBudget;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +35,9 @@ public final class AnswerBudget implements AnswerMemory {
     private static final int LOOK_SECONDS = 1;
 
     private final long limitBytes;
+    private final long maxShareBytes;
+    private final Refusal noRoom;
+    private final AnswerBudget lists;
     private final LongSupplier clockNanos;
     /** Runs work after a moment. */
     private final Executor later;
@@ -42,20 +45,51 @@ public final class AnswerBudget implements AnswerMemory {
     /** The share that has been idle longest comes first. */
     private final SequencedSet<Held> held = new LinkedHashSet<>();
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    /** A thread is giving shares to waiting requests. One that releases its share at once must not call the next, because the stack would overflow. */
+    private boolean granting;
+    private long refusedCount;
 
     private record Waiting(Held share, Reply<Share> taker, long deadlineNanos) {
     }
 
-    AnswerBudget(long limitBytes, LongSupplier clockNanos, Executor later) {
+    /** @param listBytes of all lists together. Reads wait at half of it, and leave the rest to writes; a read that is alone may take all */
+    AnswerBudget(long limitBytes, long listBytes, LongSupplier clockNanos, Executor later) {
         this.limitBytes = limitBytes;
         this.clockNanos = clockNanos;
         this.later = later;
+        maxShareBytes = Long.MAX_VALUE;
+        noRoom = NO_ROOM;
+        lists = new AnswerBudget(listBytes, clockNanos, later);
+    }
+
+    private AnswerBudget(long listBytes, LongSupplier clockNanos, Executor later) {
+        limitBytes = listBytes / 2;
+        this.clockNanos = clockNanos;
+        this.later = later;
+        maxShareBytes = listBytes;
+        noRoom = Refusals.TOO_MANY_REQUESTS;
+        lists = this;
     }
 
     /** A budget that fits this process. */
     public static AnswerBudget ofHeap() {
-        return new AnswerBudget(HeapBudget.ANSWERS.bytes(), System::nanoTime,
+        return new AnswerBudget(HeapBudget.ANSWERS.bytes(), HeapBudget.LISTS.bytes(), System::nanoTime,
                 CompletableFuture.delayedExecutor(LOOK_SECONDS, TimeUnit.SECONDS));
+    }
+
+    @Override
+    public AnswerMemory lists() {
+        return lists;
+    }
+
+    @Override
+    public long maxShareBytes() {
+        return maxShareBytes;
+    }
+
+    @Override
+    public synchronized long refusedCount() {
+        return refusedCount;
     }
 
     @Override
@@ -77,23 +111,41 @@ public final class AnswerBudget implements AnswerMemory {
     }
 
     @Override
+    public Optional<Share> takeAhead(long bytes, Runnable reclaim) {
+        List<Held> resting;
+        synchronized (this) {
+            resting = resting(takenBytes + bytes - 2 * limitBytes, clockNanos.getAsLong());
+        }
+        resting.forEach(share -> share.reclaim.run());
+        synchronized (this) {
+            if (takenBytes + bytes > 2 * limitBytes) {
+                refusedCount++;
+                return Optional.empty();
+            }
+            return Optional.of(grant(new Held(bytes, reclaim)));
+        }
+    }
+
+    @Override
     public void take(long bytes, Runnable reclaim, Reply<Share> taker) {
         Optional<Share> share;
         synchronized (this) {
             share = tryTake(bytes, reclaim);
-            if (share.isEmpty() && waiting.size() < MOST_WAITING) {
+            if (share.isEmpty() && bytes <= maxShareBytes && waiting.size() < MOST_WAITING) {
                 waiting.add(new Waiting(new Held(bytes, reclaim), taker, clockNanos.getAsLong() + LONGEST_WAIT.toNanos()));
                 if (waiting.size() == 1) {
                     later.execute(this::look);
                 }
                 return;
             }
+            refusedCount += share.isEmpty() ? 1 : 0;
         }
-        share.ifPresentOrElse(taker::accept, () -> taker.refuse(NO_ROOM));
+        share.ifPresentOrElse(taker::accept, () -> taker.refuse(bytes <= maxShareBytes ? noRoom : Refusal.of(StatusCode.RESOURCE_EXHAUSTED,
+                "etcdserver: listing or sorting these keys needs more than " + (maxShareBytes >> 20) + " MiB of memory, request fewer keys at a time")));
     }
 
     private boolean fits(long bytes) {
-        return takenBytes == 0 || takenBytes + bytes <= limitBytes;
+        return takenBytes == 0 ? bytes <= maxShareBytes : takenBytes + bytes <= limitBytes;
     }
 
     private Held grant(Held share) {
@@ -112,31 +164,32 @@ public final class AnswerBudget implements AnswerMemory {
             while (!waiting.isEmpty() && nowNanos - waiting.peek().deadlineNanos >= 0) {
                 late.add(waiting.poll());
             }
+            refusedCount += late.size();
             if (!waiting.isEmpty()) {
-                collectResting(nowNanos, resting);
+                resting.addAll(resting(takenBytes + waiting.peek().share.bytes - limitBytes, nowNanos));
                 later.execute(this::look);
             }
         }
-        late.forEach(waiter -> waiter.taker.refuse(NO_ROOM));
+        late.forEach(waiter -> waiter.taker.refuse(noRoom));
         resting.forEach(share -> share.reclaim.run());
+        grantWaiting();
     }
 
-    /** Collects as many as the next request needs. */
-    private void collectResting(long nowNanos, List<Held> into) {
-        long missing = takenBytes + waiting.peek().share.bytes - limitBytes;
-        Iterator<Held> oldestFirst = held.iterator();
-        while (missing > 0 && oldestFirst.hasNext()) {
-            Held share = oldestFirst.next();
-            if (nowNanos - share.restsSinceNanos < LONGEST_REST.toNanos()) {
-                return;
+    /** The idle shares, as many as make up for the missing bytes. */
+    private List<Held> resting(long missingBytes, long nowNanos) {
+        List<Held> resting = new ArrayList<>();
+        long missing = missingBytes;
+        for (Held share : held) {
+            if (missing <= 0 || nowNanos - share.restsSinceNanos < LONGEST_REST.toNanos()) {
+                break;
             }
             missing -= share.bytes;
-            into.add(share);
+            resting.add(share);
         }
+        return resting;
     }
 
     private void giveBack(Held share, long bytes) {
-        List<Waiting> next = new ArrayList<>();
         synchronized (this) {
             long less = share.bytes - bytes;
             if (less <= 0) {
@@ -147,12 +200,29 @@ public final class AnswerBudget implements AnswerMemory {
             if (bytes == 0) {
                 held.remove(share);
             }
-            while (!waiting.isEmpty() && fits(waiting.peek().share.bytes)) {
-                grant(waiting.peek().share);
-                next.add(waiting.poll());
-            }
         }
-        next.forEach(waiter -> waiter.taker.accept(waiter.share));
+        grantWaiting();
+    }
+
+    private void grantWaiting() {
+        synchronized (this) {
+            if (granting) {
+                return;
+            }
+            granting = true;
+        }
+        for (Optional<Waiting> next = grantNext(); next.isPresent(); next = grantNext()) {
+            next.get().taker.accept(next.get().share);
+        }
+    }
+
+    private synchronized Optional<Waiting> grantNext() {
+        granting = !waiting.isEmpty() && fits(waiting.peek().share.bytes);
+        if (!granting) {
+            return Optional.empty();
+        }
+        grant(waiting.peek().share);
+        return Optional.of(waiting.poll());
     }
 
     /** A share; its numbers are the budget's, under its lock. */

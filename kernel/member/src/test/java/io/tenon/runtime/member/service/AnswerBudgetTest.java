@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.Refusals;
+import io.tenon.api.Reply;
+import io.tenon.api.StatusCode;
 import io.tenon.api.answer.AnswerMemory.Share;
 import io.tenon.testkit.state.RecordedReply;
 import java.time.Duration;
@@ -20,7 +23,7 @@ class AnswerBudgetTest {
 
     private long nowNanos;
     private final Queue<Runnable> later = new ArrayDeque<>();
-    private final AnswerBudget budget = new AnswerBudget(100, () -> nowNanos, later::add);
+    private final AnswerBudget budget = new AnswerBudget(100, 200, () -> nowNanos, later::add);
 
     private RecordedReply<Share> take(long bytes, Runnable reclaim) {
         RecordedReply<Share> reply = new RecordedReply<>();
@@ -89,5 +92,56 @@ class AnswerBudgetTest {
         assertEquals(List.of("stalled"), asked);
         stalled.release();
         assertTrue(waiting.done());
+    }
+
+    @Test
+    void listsLeaveTheMemoryOfPiecesFree() {
+        budget.lists().tryTake(100, NEVER_ASKED_BACK).orElseThrow();
+        assertTrue(take(100, NEVER_ASKED_BACK).done());
+    }
+
+    @Test
+    void listBeyondTheLargestShareIsRefusedAtOnce() {
+        RecordedReply<Share> list = new RecordedReply<>();
+        budget.lists().take(201, NEVER_ASKED_BACK, list);
+        assertEquals(StatusCode.RESOURCE_EXHAUSTED, list.refusal().code());
+        assertEquals(1, budget.lists().refusedCount());
+    }
+
+    @Test
+    void waitingListGetsTooManyRequests() {
+        budget.lists().tryTake(100, () -> { }).orElseThrow();
+        RecordedReply<Share> list = new RecordedReply<>();
+        budget.lists().take(1, NEVER_ASKED_BACK, list);
+        pass(AnswerBudget.LONGEST_WAIT);
+        assertEquals(Refusals.TOO_MANY_REQUESTS, list.refusal());
+        assertEquals(1, budget.lists().refusedCount());
+    }
+
+    @Test
+    void writeOvertakesReadsUpToTwiceTheLimit() {
+        take(100, NEVER_ASKED_BACK).answer();
+        take(1, NEVER_ASKED_BACK);
+        assertTrue(budget.takeAhead(100, NEVER_ASKED_BACK).isPresent());
+        assertTrue(budget.takeAhead(1, NEVER_ASKED_BACK).isEmpty());
+        assertEquals(1, budget.refusedCount());
+    }
+
+    @Test
+    void writeReclaimsAnIdleShare() {
+        List<Share> unread = new ArrayList<>();
+        unread.add(budget.takeAhead(200, () -> unread.getFirst().release()).orElseThrow());
+        pass(AnswerBudget.LONGEST_REST);
+        assertTrue(budget.takeAhead(200, NEVER_ASKED_BACK).isPresent());
+    }
+
+    @Test
+    void waitersThatReleaseAtOnceDoNotOverflowTheStack() {
+        Share first = take(100, NEVER_ASKED_BACK).answer();
+        for (int waiter = 0; waiter < AnswerBudget.MOST_WAITING; waiter++) {
+            budget.take(100, NEVER_ASKED_BACK, Reply.of(Share::release, _ -> { }));
+        }
+        first.release();
+        assertTrue(budget.tryTake(100, NEVER_ASKED_BACK).isPresent());
     }
 }
