@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
-import com.google.protobuf.ByteString;
 import io.tenon.api.config.Compat;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.consensus.SnapshotOutcome;
 import io.tenon.api.kv.RangeResult;
+import io.tenon.api.status.Lack;
 import io.tenon.cluster.EtcdDatabase;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.servers.FileTree;
@@ -34,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -169,6 +170,33 @@ class SnapshotTransferTest {
         assertEquals(3, sent.message().snapshot().confState().voters().size());
         assertTrue(sent.message().snapshot().data().toStringUtf8().contains("http://localhost:3"));
         cluster.deliver(sent);
+    }
+
+    @Test
+    void leaderWaitsLongerAfterEachRefusedSnapshot() throws Exception {
+        start(new MemoryEngine()).fallBehind("c");
+        cluster.wire = _ -> InputStream.nullInputStream();
+        cluster.heal("c");
+        cluster.until("one was refused", () -> !cluster.refusals.isEmpty());
+        cluster.rest(Duration.ofSeconds(50));
+        assertTrue(cluster.refusals.size() >= 8 && cluster.refusals.size() <= 12, cluster.refusals.size() + " attempts");
+        cluster.wire = stream -> stream;
+        cluster.converge();
+    }
+
+    @Test
+    void receiverWithoutSpaceNamesTheCause() throws Exception {
+        InProcessMember behind = start(new MemoryEngine()).fallBehind("c");
+        for (int key = 0; key < 17; key++) {
+            cluster.until("it is put", cluster.leader().put("large" + key, "x".repeat(1 << 20))::done);
+        }
+        behind.disk.free = OptionalLong.of(105 << 20);
+        cluster.heal("c");
+        cluster.until("it is refused", () -> !cluster.refusals.isEmpty());
+        assertEquals(Optional.of(cluster.refusals.getFirst()), behind.parts.snapshots().lack().map(Lack::reason));
+        behind.disk.free = OptionalLong.empty();
+        cluster.converge();
+        assertEquals(Optional.empty(), behind.parts.snapshots().lack());
     }
 
     @Test

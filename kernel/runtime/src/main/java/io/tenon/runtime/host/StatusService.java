@@ -55,6 +55,7 @@ final class StatusService implements StatusBoard {
         List<Lack> lacks = new ArrayList<>(now.get().seats().lacks());
         lacks.addAll(startLacks.get());
         NodeParts parts = now.get().parts();
+        parts.snapshots().lack().ifPresent(lacks::add);
         if (parts.consensus().get().filter(consensus -> consensus.status().leader() == 0).isPresent()) {
             lacks.add(new Lack("a leader", parts.pipeline().size() + " requests", "no quorum has elected one; the command members lists the members"));
         }

@@ -17,6 +17,16 @@ final class ReceptionMeter {
         long freeBytes() throws IOException;
     }
 
+    /** The disk has too little space for the snapshot. */
+    static final class DiskFullException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        DiskFullException(long freeBytes) {
+            super("the disk has only " + (freeBytes >> 20) + " MiB left, and a snapshot needs space for another copy of the store plus a reserve of "
+                    + (MIN_FREE_BYTES >> 20) + " MiB");
+        }
+    }
+
     /** @param onProgress lets a service manager wait for a new member, which is not ready before it has its snapshot */
     ReceptionMeter(Disk disk, Runnable onProgress) {
         this.disk = disk;
@@ -31,7 +41,7 @@ final class ReceptionMeter {
             onProgress.run();
             long freeBytes = disk.freeBytes();
             if (freeBytes < MIN_FREE_BYTES) {
-                throw new IOException("the disk has only " + (freeBytes >> 20) + " MiB left, and a snapshot needs space for another copy of the store");
+                throw new DiskFullException(freeBytes);
             }
         }
     }

@@ -6,6 +6,7 @@ import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.status.Lack;
 import io.tenon.runtime.member.snapshot.IncomingState.IncomingDatabase;
 import io.tenon.runtime.member.storage.EngineGenerations;
 import io.tenon.runtime.member.storage.Manifest;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,12 +30,19 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotInbox implements PeerInbox {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotInbox.class);
+    /** A shortage of space is reported for this long. A leader that still has to send a snapshot tries again earlier. */
+    private static final long SHORTAGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Snapshots.Dependencies parts;
     /** Held from the first byte of a snapshot until it is installed or discarded. */
     private final EngineGenerations.GenerationLock lock;
     /** Owned by the apply loop. */
     private Optional<ReceivedSnapshot> received = Optional.empty();
+    /** Why the last snapshot did not fit on the disk. Written under {@link #lock}. */
+    private volatile Optional<Shortage> shortage = Optional.empty();
+
+    private record Shortage(String reason, long atNanos) {
+    }
 
     SnapshotInbox(Snapshots.Dependencies parts) {
         this.parts = parts;
@@ -111,12 +120,22 @@ final class SnapshotInbox implements PeerInbox {
         Optional<ReceivedSnapshot> taken = Optional.empty();
         try {
             taken = Optional.of(taking.take());
+            shortage = Optional.empty();
+        } catch (ReceptionMeter.DiskFullException full) {
+            shortage = Optional.of(new Shortage(full.getMessage(), parts.host().nowNanos()));
+            throw full;
         } finally {
             if (taken.isEmpty()) {
                 lock.release();
             }
         }
         hand(taken.get(), SnapshotSender.with(message, taken.get().snapshot()), to);
+    }
+
+    /** Thread-safe. */
+    Optional<Lack> lack() {
+        return shortage.filter(last -> parts.host().nowNanos() - last.atNanos < SHORTAGE_NANOS)
+                .map(last -> new Lack("disk space", "the leader's snapshot", last.reason));
     }
 
     /** Fills a new generation; a failure leaves no files. */

@@ -41,14 +41,22 @@ public final class SnapshotSender {
     static final long KEPT_AFTER_END_NANOS = TimeUnit.SECONDS.toNanos(30);
     /** The pause between two snapshots that replace entries for one member, in which its answer to the first arrives. */
     private static final long REPLACEMENT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** The pause after a failed transfer, which doubles with each further one: a receiver without disk space refuses only after many megabytes. */
+    private static final long MIN_RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MAX_RETRY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
 
     private final Snapshots.Dependencies parts;
     private final List<Transfer> transfers = new ArrayList<>();
     /** For each member that was sent a snapshot lately, when that ended; empty while it is on its way. */
     private final Map<Long, Optional<Long>> lastEndedAtNanos = new HashMap<>();
+    /** The members whose last transfer has failed. */
+    private final Map<Long, RetryPause> retryPauses = new HashMap<>();
     /** The last logged problem: consensus retries with every heartbeat, and one line is enough. */
     private String complaint = "";
+
+    private record RetryPause(long sinceNanos, long nanos) {
+    }
 
     /** One snapshot on its way, or delivered to a member that may still catch up. */
     static final class Transfer {
@@ -135,6 +143,10 @@ public final class SnapshotSender {
         if (!parts.storage().attached() || !parts.machines().complete() || parts.applyLoop().isReplacing()) {
             return Optional.of("state or storage engine are being replaced");
         }
+        RetryPause pause = retryPauses.get(message.to());
+        if (pause != null && parts.host().nowNanos() - pause.sinceNanos < pause.nanos) {
+            return Optional.of("the last transfer has failed, so the next one waits " + TimeUnit.NANOSECONDS.toMillis(pause.nanos) + " ms");
+        }
         // The state may contain entries that a later leader has committed, which a message of the old term must not carry (ADR 57).
         long term = Math.max(mark.term(), parts.consensus().get().map(consensus -> consensus.status().term()).orElse(0L));
         if (term > message.term()) {
@@ -178,18 +190,23 @@ public final class SnapshotSender {
         LOG.info("snapshot sent to={} snapshot-index={} outcome={}", Long.toHexString(member), message.snapshot().index(), outcome);
         parts.applyLoop().mustRun(() -> {
             lastEndedAtNanos.put(member, Optional.of(parts.host().nowNanos()));
-            ended(transfer, outcome);
+            ended(member, transfer, outcome);
         });
         parts.consensus().get().ifPresent(consensus -> consensus.snapshotSent(member, outcome));
     }
 
-    private void ended(Transfer transfer, SnapshotOutcome outcome) {
+    private void ended(long member, Transfer transfer, SnapshotOutcome outcome) {
+        RetryPause last = retryPauses.remove(member);
         switch (outcome) {
             case DELIVERED -> {
                 transfer.delivered(parts.host().nowNanos());
                 parts.storage().times().snapshots().record(parts.host().nowNanos() - transfer.beganNanos);
             }
-            case FAILED -> transfers.remove(transfer);
+            case FAILED -> {
+                transfers.remove(transfer);
+                long nanos = last == null ? MIN_RETRY_PAUSE_NANOS : Math.min(2 * last.nanos, MAX_RETRY_PAUSE_NANOS);
+                retryPauses.put(member, new RetryPause(parts.host().nowNanos(), nanos));
+            }
         }
     }
 

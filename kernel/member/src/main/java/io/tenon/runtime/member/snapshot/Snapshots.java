@@ -3,6 +3,7 @@ package io.tenon.runtime.member.snapshot;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.LoopHost;
+import io.tenon.api.status.Lack;
 import io.tenon.runtime.member.apply.ApplyLoop;
 import io.tenon.runtime.member.apply.StateMachines;
 import io.tenon.runtime.member.consensus.CurrentConsensus;
@@ -69,6 +70,11 @@ public final class Snapshots {
     /** Takes what transports receive for this node. Thread-safe. */
     public PeerInbox inbox() {
         return inbox;
+    }
+
+    /** Present while this member refuses snapshots for lack of disk space. Thread-safe. */
+    public Optional<Lack> lack() {
+        return inbox.lack();
     }
 
     /** Snapshots that clients take. Thread-safe. */

@@ -45,7 +45,7 @@ class LargeSnapshotTest {
     void receptionEndsBeforeTheDiskIsFull() throws IOException {
         ReceptionMeter meter = new ReceptionMeter(() -> ReceptionMeter.MIN_FREE_BYTES - 1, () -> { });
         IOException refused = assertThrows(IOException.class, () -> EtcdDatabaseFiles.in(folder).save(1, database(), meter));
-        assertTrue(refused.getMessage().contains("127 MiB left"), refused::getMessage);
+        assertTrue(refused.getMessage().matches(".*127 MiB left.*reserve of 128 MiB"), refused::getMessage);
         try (Stream<Path> left = Files.list(folder)) {
             assertEquals(0, left.count());
         }
