@@ -121,7 +121,7 @@ final class RolloutFollower {
         rollout.steps().skipped().forEach(id -> showOnce(List.of(id), view.name(id) + ": skipped"));
         if (view.record().running().filter(rollout::equals).isPresent()) {
             concerned(rollout, view).filter(member -> member.presence() == Presence.ABSENT && !rollout.steps().skipped().contains(member.id()))
-                    .forEach(member -> showOnce(List.of(member.id(), Presence.ABSENT), member.name() + ": does not answer; "
+                    .forEach(member -> showOnce(List.of(member.id(), Presence.ABSENT), member.name() + ": " + member.reason() + "; "
                             + (rollout.steps().current() == member.id() ? "its trial fails after 30 s" : "the rollout waits up to three minutes for it")));
             rollout.failure().ifPresent(failure -> showOnce(List.of(), "Taking the change back: " + failure));
         }

@@ -68,6 +68,16 @@ class RolloutFollowerTest {
     }
 
     @Test
+    void absentMemberIsShownWithItsCause() throws InterruptedException {
+        String cause = "has no report: 503 it cannot follow the cluster's choices: No space left on device";
+        follow(LONG, () -> {
+            cluster.editRunning(rollout -> rollout.with(rollout.steps().trying(2)));
+            cluster.setPresence("m2", Presence.ABSENT, cause);
+        }, () -> isStopped = true);
+        assertEquals(List.of("m2: " + cause + "; its trial fails after 30 s"), progress);
+    }
+
+    @Test
     void silentMemberOnTrialIsNotAwaitedForMinutes() throws InterruptedException {
         follow(LONG, () -> {
             cluster.editRunning(rollout -> rollout.with(rollout.steps().trying(2)));
