@@ -92,8 +92,7 @@ class InvalidRequestsIT {
             assertTrue(outcome.status().isOk(), depth + ": " + outcome.status());
         }
         CLIENT.refused(INVALID_ARGUMENT, "etcdserver: too many operations in txn request", "KV/Txn", nested(128));
-        Status endless = CLIENT.call("KV/Txn", nested(20_000)).status();
-        assertFalse(endless.isOk());
+        CLIENT.refused(INVALID_ARGUMENT, "etcdserver: too many operations in txn request", "KV/Txn", nested(20_000));
     }
 
     @Test

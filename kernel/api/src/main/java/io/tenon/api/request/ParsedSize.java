@@ -70,6 +70,11 @@ public final class ParsedSize {
         return count(encoded, encoded.position(), encoded.limit(), 0);
     }
 
+    /** True if messages are nested as deeply as parsers allow, or deeper: then counting one level less finds fewer objects. */
+    public boolean reachesDepthLimit(ByteBuffer encoded) {
+        return count(encoded, encoded.position(), encoded.limit(), 1) < objectBytes(encoded);
+    }
+
     private long count(ByteBuffer in, int from, int to, int level) {
         long bytes = 0;
         int at = from;

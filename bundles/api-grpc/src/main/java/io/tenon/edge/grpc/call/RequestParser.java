@@ -58,7 +58,7 @@ public final class RequestParser {
      * @param compat from 3.7 on, strings have to be UTF-8
      * @return the message without unknown fields, so that an entry has only fields that all members read alike
      * @throws InvalidProtocolBufferException if it is malformed
-     * @throws RefusedException if there is no memory for it
+     * @throws RefusedException if there is no memory for it, or it is a transaction that is nested too deeply
      */
     public static <Q extends MessageLite> Q parse(Parser<Q> parser, InputStream stream, Memory holder, Compat compat) throws InvalidProtocolBufferException {
         try {
@@ -68,9 +68,7 @@ public final class RequestParser {
             if (!holder.hold(bytes.remaining(), objectBytes > RequestMemory.FREE_BYTES ? objectBytes : 0)) {
                 throw Refusals.TOO_MANY_REQUESTS.asException();
             }
-            CodedInputStream in = reader(bytes);
-            Q message = parser.parseFrom(in);
-            in.checkLastTagWas(0);
+            Q message = parse(parser, bytes, type);
             boolean hasUnknownFields = type.check.findUnknownFields(reader(bytes),
                     compat.atLeast(Compat.V3_7) ? WireCheck.Strings.UTF8 : WireCheck.Strings.ANY_BYTES);
             return hasUnknownFields ? parseKnownFields(parser, bytes) : message;
@@ -78,6 +76,21 @@ public final class RequestParser {
             throw e;
         } catch (IOException e) {
             throw new InvalidProtocolBufferException(e);
+        }
+    }
+
+    private static <Q> Q parse(Parser<Q> parser, ByteBuffer bytes, Type type) throws InvalidProtocolBufferException {
+        try {
+            CodedInputStream in = reader(bytes);
+            Q message = parser.parseFrom(in);
+            in.checkLastTagWas(0);
+            return message;
+        } catch (InvalidProtocolBufferException malformed) {
+            // Only a transaction contains itself, and etcd counts each level as an operation.
+            if (type.size.reachesDepthLimit(bytes)) {
+                throw Refusals.TOO_MANY_OPS.asException();
+            }
+            throw malformed;
         }
     }
 
