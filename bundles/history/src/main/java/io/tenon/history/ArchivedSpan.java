@@ -2,6 +2,7 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.UndoRequest.Revisions;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.history.KeyTrace.Kept;
 import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.history.KeyInterpreter.Phase;
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
  */
 final class ArchivedSpan implements HistoryArchive.Rows {
     /** The heap for values that may still be replaced. Beyond it each one goes to the spool at once. */
-    private static final long MAX_HELD_BYTES = Runtime.getRuntime().maxMemory() / 16;
+    private static final long MAX_HELD_BYTES = HeapBudget.TASK.bytes() / 4;
 
     private final KeyTraces traces;
     private final Revisions revisions;

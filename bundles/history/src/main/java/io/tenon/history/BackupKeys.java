@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
 import io.tenon.api.maintenance.SnapshotTrailer;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.bolt.BoltException;
 import io.tenon.bolt.BoltFile;
 import io.tenon.spi.history.HistoryArchive;
@@ -28,7 +29,7 @@ import java.util.function.Predicate;
 /** Some keys of a snapshot of etcd: a database file with its SHA-256 behind it. Used by one thread; blocks on the disk. */
 final class BackupKeys implements Closeable {
     /** The names of the keys are in memory, and may take a sixteenth of the heap. */
-    static final long MAX_HEAP_BYTES = Runtime.getRuntime().maxMemory() / 16;
+    static final long MAX_HEAP_BYTES = HeapBudget.TASK.bytes() / 4;
     /** Of the heap, beside the name. */
     private static final int BYTES_OF_A_KEY = 150;
     static final byte[] BUCKET = "key".getBytes(StandardCharsets.US_ASCII);

@@ -3,6 +3,7 @@ package io.tenon.history;
 import com.google.protobuf.ByteString;
 import io.tenon.api.kv.KeyHistory.DeletedKey;
 import io.tenon.api.kv.KeyHistory.Place;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.KeyInterpreter.KeyRange;
 import io.tenon.spi.history.KeyInterpreter.Phase;
@@ -28,7 +29,7 @@ final class EarlierVersions {
     /** Of the versions of one key that are passed over. */
     private static final int MAX_STEPS = 200;
     /** Of the heap, for the objects of one compaction. */
-    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
+    private static final long MAX_BYTES = HeapBudget.TASK.bytes() / 4;
     /** Of the heap for one object and its versions, beside its key. */
     private static final int ENTRY_BYTES = 300;
 

@@ -7,6 +7,7 @@ import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyHistory.DeletedKey;
 import io.tenon.api.kv.KeyHistory.DeletedPage;
 import io.tenon.api.kv.KeyHistory.Place;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.KeyInterpreter.KeyRange;
 import io.tenon.spi.history.KeyInterpreter.Phase;
@@ -31,7 +32,7 @@ import java.util.function.ObjLongConsumer;
  */
 final class SpecChanges {
     /** The heap for each of the two lists of one compaction. */
-    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 32;
+    private static final long MAX_BYTES = HeapBudget.TASK.bytes() / 8;
     /** The heap that one entry needs, beside its key. */
     private static final int ENTRY_BYTES = 150;
     /** Each compaction that is applied while the changed keys are listed costs one. */

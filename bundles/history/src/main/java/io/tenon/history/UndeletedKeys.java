@@ -6,6 +6,7 @@ import io.tenon.api.StatusCode;
 import io.tenon.api.history.RestoreOptions.Handling;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyHistory.DeletedKey;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.Closeable;
@@ -25,7 +26,7 @@ import java.util.stream.LongStream;
  */
 final class UndeletedKeys implements KeyRestorer.KeySource, Closeable {
     /** With 16 bytes for each key, this is an eighth of the heap. The index of the keyspace needed more while these keys existed. */
-    private static final long MAX_KEYS = Runtime.getRuntime().maxMemory() / 128;
+    private static final long MAX_KEYS = HeapBudget.TASK.bytes() / 32;
 
     private final KeyHistory history;
     private final GroupIndex index;

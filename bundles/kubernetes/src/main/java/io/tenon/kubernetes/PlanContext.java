@@ -2,6 +2,7 @@ package io.tenon.kubernetes;
 
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.kubernetes.PlannedObject.State;
 import io.tenon.kubernetes.object.ObjectFacts;
 import io.tenon.kubernetes.object.ObjectKey;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 
 /** The objects of one plan and the present cluster, as the rules read them. Owned by the thread of the restore. */
 final class PlanContext {
-    private static final long MAX_FACTS_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    private static final long MAX_FACTS_BYTES = HeapBudget.TASK.bytes() / 2;
     /** Owners beyond it are taken to exist. */
     private static final int MAX_OWNER_DEPTH = 100;
     private static final int MAX_NAMED_VOLUMES = 20;

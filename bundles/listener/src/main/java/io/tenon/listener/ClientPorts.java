@@ -11,6 +11,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import io.tenon.api.Refusals;
 import io.tenon.api.loop.WakeUps;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.grpc.call.NodeCalls;
@@ -131,7 +132,7 @@ public final class ClientPorts implements AutoCloseable {
         this.services = parts.services();
         this.http = parts.http();
         this.sockets = parts.sockets();
-        this.metadata = new MetadataBudget(Runtime.getRuntime().maxMemory(), settings.eventLoopThreads());
+        this.metadata = new MetadataBudget(HeapBudget.OPEN_CALLS.bytes() / 2, settings.eventLoopThreads());
         this.shares = new RequestShares(messages.limitBytes(), timing.stallTimeout, timing.clockNanos);
         this.protocols = new SharedPortNegotiator(http, new MessageSizeGuard.Budget(settings::maxMessageBytes, messages, shares), services.calls(), metadata);
         this.loops = EventLoops.start(settings.eventLoopThreads());
@@ -161,7 +162,7 @@ public final class ClientPorts implements AutoCloseable {
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .decompressorRegistry(new LimitedGzip(settings::maxMessageBytes).registry())
                 .maxInboundMetadataSize(metadata.mostOfOneBytes())
-                .maxConcurrentCallsPerConnection(settings.mostStreams(Runtime.getRuntime().maxMemory()))
+                .maxConcurrentCallsPerConnection(settings.mostStreams(HeapBudget.OPEN_CALLS.bytes()))
                 .flowControlWindow(RequestThrottle.WINDOW_BYTES)
                 .permitKeepAliveTime(limits.keepaliveMinTime().toNanos(), TimeUnit.NANOSECONDS)
                 .permitKeepAliveWithoutCalls(false)

@@ -35,8 +35,8 @@ public record PortSettings(List<ListenAddress> listen, NodeConfig.Limits limits,
     public static final Duration NEGOTIATION_TIMEOUT = Duration.ofSeconds(10);
     /** etcd accepts messages up to this much above {@code --max-request-bytes}. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
-    /** Share of the heap per open call; a call takes about a tenth of it. */
-    private static final long STREAM_BYTES = 16 << 10;
+    /** The heap that an open call takes. */
+    private static final long STREAM_BYTES = 2 << 10;
     private static final long FEWEST_STREAMS = 1000;
     /** Go's gRPC server pings no more often either. */
     private static final Duration MIN_KEEPALIVE_INTERVAL = Duration.ofSeconds(1);
@@ -103,8 +103,8 @@ public record PortSettings(List<ListenAddress> listen, NodeConfig.Limits limits,
      * Limit of open calls per connection. etcd sets none by itself and grows; a heap does not, and one client must not be able to fill it. Clients that want
      * more calls wait, as HTTP/2 specifies. The flag's value 0 means no limit, as in etcd.
      */
-    int mostStreams(long heapBytes) {
-        long fits = Math.max(FEWEST_STREAMS, heapBytes / STREAM_BYTES);
+    int mostStreams(long callsBytes) {
+        long fits = Math.max(FEWEST_STREAMS, callsBytes / STREAM_BYTES);
         return (int) Math.min(Integer.MAX_VALUE, limits.maxConcurrentStreams() == 0 ? fits : Math.min(limits.maxConcurrentStreams(), fits));
     }
 

@@ -60,7 +60,7 @@ class PortSettingsTest {
         assertEquals(Long.MAX_VALUE, with("grpc-keepalive-interval", "0").keepaliveIntervalNanos());
         assertEquals(Long.MAX_VALUE, with("grpc-keepalive-timeout", "0").keepaliveIntervalNanos());
         assertEquals(Long.MAX_VALUE, with("grpc-keepalive-timeout", "0").keepaliveTimeoutNanos());
-        assertEquals(16_384, with("max-concurrent-streams", "0").mostStreams(256L << 20));
+        assertEquals(16_384, with("max-concurrent-streams", "0").mostStreams(32 << 20));
     }
 
     @Test
@@ -71,8 +71,8 @@ class PortSettingsTest {
     @Test
     void streamLimitPerConnectionFollowsHeapSize() {
         var settings = TestSettings.at(TestSettings.ANY_PORT, 1);
-        assertEquals(16_384, settings.mostStreams(256L << 20));
-        assertEquals(131_072, settings.mostStreams(2L << 30));
+        assertEquals(16_384, settings.mostStreams(32 << 20));
+        assertEquals(131_072, settings.mostStreams(256 << 20));
         assertEquals(1000, settings.mostStreams(1 << 20));
     }
 }

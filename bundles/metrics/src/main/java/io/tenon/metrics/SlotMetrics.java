@@ -6,6 +6,7 @@ import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.config.FeatureGate;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.api.memory.HeapAccount;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.status.NodeStatus;
@@ -49,6 +50,9 @@ public final class SlotMetrics implements MetricSource {
                 flag(gate.enabled()), "name", gate.name(), "stage", gate.stage().name()));
         long quota = config.storage().quotaBytes();
         sink.gauge("etcd_server_quota_backend_bytes", "Backend quota in bytes; 0 without a quota.", quota == Long.MAX_VALUE ? 0 : quota);
+        sink.gauge("tenon_heap_pool_bytes", "Heap that state, requests and responses take of their shared pool.", HeapAccount.totalBytes());
+        sink.gauge("tenon_heap_pool_limit_bytes", "The size of that pool. When it is full, large requests and responses wait or are refused.",
+                HeapAccount.poolBytes());
         sink.gauge("tenon_answer_memory_bytes", "Memory that large answers take now.", answers.takenBytes());
         sink.gauge("tenon_answer_memory_limit_bytes", "Memory that large answers may take together.", answers.limitBytes());
         sink.gauge("tenon_list_memory_bytes", "Memory that the lists of the keys of large answers take now.", answers.lists().takenBytes());

@@ -1,5 +1,6 @@
 package io.tenon.v2store;
 
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.v2.V2Error;
 import io.tenon.api.v2.V2Event;
 import io.tenon.api.v2.V2Node;
@@ -22,7 +23,7 @@ final class NodeTree {
     private static final long NODE_BYTES = 250;
     /** Limits for an answer from a tree with long paths: each node in it has its whole path, and it is written level by level on a usual stack. */
     private static final int MOST_ANSWER_LEVELS = 1000;
-    private static final long MOST_ANSWER_BYTES = Runtime.getRuntime().maxMemory() / 32;
+    private static final long MOST_ANSWER_BYTES = HeapBudget.V2_STORE.bytes() / 8;
     /** 2000-01-01. A node with an earlier expiry never expires. */
     private static final long FIRST_EXPIRY_NANOS = 946_684_800_000_000_000L;
 

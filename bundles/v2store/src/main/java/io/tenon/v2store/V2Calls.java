@@ -6,6 +6,7 @@ import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
 import io.tenon.api.config.Compat;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.api.v2.V2Result;
 import io.tenon.api.v2.V2Tree;
@@ -22,8 +23,6 @@ import java.util.function.LongSupplier;
  * state machine: both are one registered object, so that no call arrives once the tree is handed over.
  */
 abstract class V2Calls implements V2Tree {
-    private static final int HEAP_SHARE = 4;
-
     final Proposals proposals;
     final V2Support support;
     final NodeTree tree = new NodeTree();
@@ -33,7 +32,7 @@ abstract class V2Calls implements V2Tree {
     /** The etcd release whose rules the cluster applies; the strictest until the first tick. */
     volatile Compat release = Compat.V3_7;
     private final V2Tree slot;
-    private final RequestLimits limits = new RequestLimits(tree::bytes, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+    private final RequestLimits limits = new RequestLimits(tree::bytes, HeapBudget.V2_STORE.bytes());
     /** The tree belongs to another version of this bundle. Owned by the apply loop. */
     private boolean retired;
 

@@ -6,6 +6,7 @@ import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.StatusCode;
 import io.tenon.api.consensus.ConfChange;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
@@ -51,7 +52,7 @@ import org.slf4j.event.Level;
 public final class V2StoreMachine extends V2Calls implements StateMachine, SnapshotFollower, V2Port, MetricSource {
     private static final Logger LOG = LoggerFactory.getLogger(V2StoreMachine.class);
     private static final int HANDOVER_FORMAT = 1;
-    private static final long MOST_TEXT_BYTES = Runtime.getRuntime().maxMemory() / 16;
+    private static final long MOST_TEXT_BYTES = HeapBudget.V2_STORE.bytes() / 4;
     private static final String MEMBERSHIP = "/0/";
     private static final Pattern ATTRIBUTES = Pattern.compile("/0/members/[0-9a-fA-F]{1,16}/attributes");
     private static final long SYNC_NANOS = Duration.ofMillis(500).toNanos();

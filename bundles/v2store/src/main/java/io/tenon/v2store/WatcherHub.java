@@ -2,6 +2,7 @@ package io.tenon.v2store;
 
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.v2.V2Error;
 import io.tenon.api.v2.V2Event;
 import io.tenon.api.v2.V2Node;
@@ -171,7 +172,7 @@ final class WatcherHub {
         /** etcd's limit. */
         static final int MOST_CHANGES = 1000;
         /** The limit for large changes, of which fewer are kept. */
-        static final long MOST_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
+        static final long MOST_BYTES = Math.min(64L << 20, HeapBudget.V2_STORE.bytes() / 4);
         private static final int EVENT_BYTES = 200;
 
         private final TreeMap<Long, V2Event> events = new TreeMap<>();

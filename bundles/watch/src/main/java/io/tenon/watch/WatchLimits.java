@@ -1,5 +1,7 @@
 package io.tenon.watch;
 
+import io.tenon.api.memory.HeapBudget;
+
 /** Every limit of the watch engine, by name. */
 final class WatchLimits {
     /** Revisions the event log reaches back at most; a power of two. */
@@ -9,14 +11,14 @@ final class WatchLimits {
     /** Watchers of one shard; a create beyond it is refused with {@link #TOO_MANY_WATCHERS}. */
     static final int MOST_WATCHERS = 1 << 20;
     /** Heap that the watchers of one shard take, with their keys, of which each may have a megabyte; a create beyond it is refused, too. */
-    static final long MOST_WATCHER_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    static final long MOST_WATCHER_BYTES = HeapBudget.WATCHERS.bytes();
     /** A watcher without its keys: 400 bytes here, and 220 for the description that its edge keeps for the filters of calls (ADR 71). */
     static final int WATCHER_BYTES = 620;
     static final String TOO_MANY_WATCHERS = "etcdserver: too many watchers";
     /** Requests of edges that may wait for the loop; a stream whose request finds the queue full is ended. A power of two. */
     static final int MOST_WAITING_REQUESTS = 1 << 16;
     /** Heap that the creates among them take. */
-    static final long MOST_WAITING_BYTES = Runtime.getRuntime().maxMemory() / 32;
+    static final long MOST_WAITING_BYTES = HeapBudget.WATCHERS.bytes() / 4;
     /** Responses (created, canceled, refused) kept for one client that does not read; its stream is ended beyond it. */
     static final int MOST_PENDING_RESPONSES = 1 << 16;
     /** Progress requests of one stream that may wait for an answer; more are ignored, as etcd does with all that it cannot answer. */
@@ -47,7 +49,7 @@ final class WatchLimits {
     /** Bytes of previous values that are read ahead; one revision may have more. */
     static final long MOST_AHEAD_BYTES = 4L << 20;
     /** Bytes of previous values in a response, which has a whole revision. More are left to the sink, which reads them in pieces (ADR 93). */
-    static final long MAX_PREVIOUS_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 16, 16 << 20, 1 << 30);
+    static final long MAX_PREVIOUS_BYTES = Math.clamp(HeapBudget.WATCHERS.bytes() / 2, 16 << 20, 1 << 30);
     /** Newest values kept so that the next change of a key finds its previous value in memory. */
     static final int MOST_CACHED_VALUES = 8192;
     static final long MOST_CACHED_BYTES = 4L << 20;

@@ -1,5 +1,7 @@
 package io.tenon.edge.grpc;
 
+import io.tenon.api.memory.HeapAccount;
+import io.tenon.api.memory.HeapBudget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +29,6 @@ final class WatchMemory {
     static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
     /** Memory is kept this long for a stream that was woken. Its response may never come, because its watcher may be cancelled. */
     static final Duration RESERVATION_TIMEOUT = Duration.ofSeconds(1);
-    private static final int HEAP_PARTS = 4;
     /** One such part of the memory is too little to make others wait. */
     private static final int SMALL_PARTS = 16;
 
@@ -35,8 +36,9 @@ final class WatchMemory {
     private final LongSupplier clockNanos;
     /** Runs a task after a moment. */
     private final Executor later;
-    /** The own bytes of all shares, and those of {@link #byFirstEvent}. */
-    private long usedBytes;
+    /** The own bytes of all shares, and those of {@link #byFirstEvent}. Written under the lock. */
+    private volatile long usedBytes;
+    private final HeapAccount account = HeapAccount.open(() -> usedBytes);
     private final Set<Share> shares = new LinkedHashSet<>();
     /** Shared events count for each share here. */
     private final Map<Object, Long> bytesByConnection = new HashMap<>();
@@ -80,7 +82,7 @@ final class WatchMemory {
     }
 
     static WatchMemory ofHeap() {
-        return new WatchMemory(Runtime.getRuntime().maxMemory() / HEAP_PARTS, System::nanoTime, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+        return new WatchMemory(HeapBudget.WATCH_RESPONSES.bytes(), System::nanoTime, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
     }
 
     long nowNanos() {
@@ -101,7 +103,17 @@ final class WatchMemory {
 
     private boolean fits(Holder holder, Demand demand) {
         SharedEvents held = byFirstEvent.get(demand.firstEvent);
-        return usedBytes - (held == null ? 0 : held.bytes) < (connectionBytes(holder) > maxBytes / SMALL_PARTS ? maxBytes / 2 : maxBytes);
+        long limitBytes = limitBytes();
+        return usedBytes - (held == null ? 0 : held.bytes) < (connectionBytes(holder) > limitBytes / SMALL_PARTS ? limitBytes / 2 : limitBytes);
+    }
+
+    /** Lower while other users of the heap need the memory. */
+    private long limitBytes() {
+        return Math.min(maxBytes, account.limitBytes());
+    }
+
+    private synchronized void addUsed(long bytes) {
+        usedBytes += bytes;
     }
 
     private long connectionBytes(Holder holder) {
@@ -130,7 +142,7 @@ final class WatchMemory {
 
     private void wakeWaiting() {
         List<Holder> woken = new ArrayList<>();
-        for (var all = waiting.entrySet().iterator(); all.hasNext() && usedBytes < maxBytes; ) {
+        for (var all = waiting.entrySet().iterator(); all.hasNext() && usedBytes < limitBytes(); ) {
             Map.Entry<Holder, Demand> next = all.next();
             Holder holder = next.getKey();
             if (fits(holder, next.getValue())) {
@@ -153,6 +165,8 @@ final class WatchMemory {
     private synchronized void review() {
         reviewScheduled = false;
         List.copyOf(reservations.values()).stream().filter(share -> share.isOlderThan(RESERVATION_TIMEOUT)).forEach(share -> cancelReservation(share.holder));
+        // The limit may have risen.
+        wakeWaiting();
         if (!waiting.isEmpty()) {
             Set<Object> large = largeHolders();
             List.copyOf(shares).stream().filter(share -> share.isStalled() && large.contains(share.holder.connection()))
@@ -167,10 +181,11 @@ final class WatchMemory {
     private Set<Object> largeHolders() {
         long minBytes = waiting.keySet().stream().mapToLong(this::connectionBytes).min().orElseThrow();
         Set<Object> large = new HashSet<>();
+        long smallBytes = limitBytes() / SMALL_PARTS;
         long sumBytes = 0;
         for (Map.Entry<Object, Long> held : bytesByConnection.entrySet().stream().sorted(Map.Entry.comparingByValue()).toList()) {
             sumBytes += held.getValue();
-            if (sumBytes > maxBytes / SMALL_PARTS && held.getValue() >= minBytes) {
+            if (sumBytes > smallBytes && held.getValue() >= minBytes) {
                 large.add(held.getKey());
             }
         }
@@ -191,7 +206,7 @@ final class WatchMemory {
             SharedEvents before = byFirstEvent.getOrDefault(demand.firstEvent, new SharedEvents(0, 0));
             SharedEvents now = new SharedEvents(Math.max(before.bytes, demand.eventBytes), before.shares + 1);
             byFirstEvent.put(demand.firstEvent, now);
-            usedBytes += now.bytes - before.bytes + demand.ownBytes;
+            addUsed(now.bytes - before.bytes + demand.ownBytes);
         }
 
         private void addToConnection(long bytes) {
@@ -217,7 +232,7 @@ final class WatchMemory {
                 if (events.shares > 1) {
                     byFirstEvent.put(demand.firstEvent, new SharedEvents(events.bytes, events.shares - 1));
                 }
-                usedBytes -= demand.ownBytes + (events.shares > 1 ? 0 : events.bytes);
+                addUsed(-demand.ownBytes - (events.shares > 1 ? 0 : events.bytes));
                 wakeWaiting();
             }
         }

@@ -19,6 +19,7 @@ import io.grpc.stub.MetadataUtils;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.CompactionResponse;
 import io.tenon.wire.etcdserverpb.Compare;
@@ -50,6 +51,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -131,6 +133,32 @@ class UnaryCallTest {
             answer.get(30, TimeUnit.SECONDS);
         }
         assertEquals(2000, range(from("k").setRangeEnd(ByteString.copyFromUtf8("l"))).getCount());
+    }
+
+    @Test
+    void readsBeyondTheMemoryOfTheEventLoopAreRepeated() throws Exception {
+        int valueBytes = 1_500_000;
+        long calls = HeapBudget.ANSWERS.bytes() / 2 / valueBytes + 2;
+        put(put("a", valueBytes));
+        // All answers arrive while the event loop is in the last call.
+        CompletableFuture<Void> allAsked = new CompletableFuture<>();
+        grpcFixture.applyLoop.execute(allAsked::join);
+        AtomicLong reads = new AtomicLong();
+        grpcFixture.keyValues.onRange = () -> {
+            if (reads.incrementAndGet() == calls) {
+                allAsked.complete(null);
+                CompletableFuture.runAsync(() -> { }, grpcFixture.applyLoop).join();
+            }
+        };
+        var method = GrpcFixture.method(MethodType.UNARY, RANGE, RangeRequest.getDefaultInstance(), RangeResponse.getDefaultInstance());
+        List<Future<RangeResponse>> answers = new ArrayList<>();
+        for (int i = 0; i < calls; i++) {
+            answers.add(ClientCalls.futureUnaryCall(grpcFixture.channel.newCall(method, CallOptions.DEFAULT), from("a").build()));
+        }
+        for (Future<RangeResponse> answer : answers) {
+            assertEquals(valueBytes, answer.get(30, TimeUnit.SECONDS).getKvs(0).getValue().size());
+        }
+        assertTrue(reads.get() > calls, reads + " reads");
     }
 
     /** Two bytes on the wire are a hundred in the heap. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.testkit.state.FullHeapPool;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -157,5 +158,18 @@ class WatchMemoryTest {
         pass(WatchMemory.RESERVATION_TIMEOUT);
         assertEquals(List.of("b woken", "c woken"), calls);
         last.take("event", 100);
+    }
+
+    @Test
+    void streamWaitsWhileOthersFillTheHeap() {
+        WatchMemory large = new WatchMemory(Long.MAX_VALUE, () -> nowNanos, reviews::add);
+        WatchMemory.Share first;
+        try (FullHeapPool pool = new FullHeapPool()) {
+            first = large.take(new Stream("a1"), new WatchMemory.Demand(new Object(), pool.minBytes(), 0));
+            assertFalse(large.admit(new Stream("b1"), new WatchMemory.Demand(new Object(), 1, 1)));
+        }
+        reviews.remove().run();
+        assertEquals(List.of("b1 woken"), calls);
+        first.release();
     }
 }

@@ -4,6 +4,7 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.answer.AnswerMemory;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.v2.V2Event;
 import io.tenon.api.v2.V2Node;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,10 +21,8 @@ public final class LargeAnswerLimiter {
     /** Size of a node's field names, indexes and escapes. */
     private static final int NODE_BYTES = 150;
 
-    private static final int HEAP_SHARE = 16;
-
     private final AnswerMemory memory;
-    private final AtomicLong eventChars = new AtomicLong(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+    private final AtomicLong eventChars = new AtomicLong(HeapBudget.V2_STORE.bytes() / 4);
 
     @Activate
     public LargeAnswerLimiter(@Reference(target = Slot.TARGET) AnswerMemory memory) {

@@ -2,6 +2,7 @@ package io.tenon.backup.archive;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.backup.BackupStatus;
+import io.tenon.api.memory.HeapBudget;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.Optional;
  */
 public record BranchPoint(Timeline.Name parent, long firstRevision, long revision, boolean hasLaterWrites) {
     /** A key takes about 90 bytes, and the keys may have a quarter of the heap. */
-    private static final long MAX_KEYS = Runtime.getRuntime().maxMemory() / 4 / 90;
+    private static final long MAX_KEYS = HeapBudget.TASK.bytes() / 90;
 
     /**
      * Reads the first base of the later timeline and the end of the earlier one; blocks. Empty if the earlier one never had that state, or if it has no keys.

@@ -2,6 +2,7 @@ package io.tenon.backup.archive;
 
 import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.backup.ChangeFeed.Position;
+import io.tenon.api.memory.HeapBudget;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class ChainFinder {
     /** The names of a recovery's objects take about 600 bytes each, and may have a quarter of the heap. */
-    private static final long MAX_OBJECTS = Runtime.getRuntime().maxMemory() / 4 / 600;
+    private static final long MAX_OBJECTS = HeapBudget.TASK.bytes() / 600;
     private static final Comparator<BackupFile.State> ORDER = Comparator.<BackupFile.State>comparingLong(state -> state.position().revision())
             .thenComparingLong(state -> state.position().index());
 

@@ -1,5 +1,6 @@
 package io.tenon.backup.archive;
 
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.lz4.Lz4Blocks;
 import io.tenon.spi.backup.BackupTarget;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import javax.crypto.Cipher;
 final class ObjectCodec {
     static final byte FORMAT = 1;
     /** The largest object, and the largest records, that are read. A few are in the heap at once, and a damaged or forged one must not end the member. */
-    static final long MAX_READ_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 16, 2L * FileUpload.PART_BYTES, BackupTarget.MAX_OBJECT_BYTES);
+    static final long MAX_READ_BYTES = Math.clamp(HeapBudget.TASK.bytes() / 4, 2L * FileUpload.PART_BYTES, BackupTarget.MAX_OBJECT_BYTES);
     private static final byte[] MAGIC = {'T', 'N', 'B', 'K'};
     private static final byte PLAIN = 0;
     private static final byte AES_GCM = 1;

@@ -9,6 +9,7 @@ import io.tenon.api.config.LiveFlag;
 import io.tenon.api.config.LiveFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.kv.KeyValues;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.watch.Watches;
@@ -27,7 +28,7 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = {ClientLimits.class, MetricSource.class, LimitFilter.class}, immediate = true)
 public final class LimitFilter implements CallFilter, ClientLimits, MetricSource {
     private final LimitThread thread = new LimitThread();
-    private final RateLimiter rates = new RateLimiter(thread, this::mode, Runtime.getRuntime().maxMemory());
+    private final RateLimiter rates = new RateLimiter(thread, this::mode, HeapBudget.OPEN_CALLS.bytes() / 4);
     private final QuotaGuard quotas;
     private final List<LiveFlag> flags;
     /** The names of the flags that have a limit now. */

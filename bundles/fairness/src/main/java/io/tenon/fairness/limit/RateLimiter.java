@@ -30,8 +30,6 @@ final class RateLimiter {
     /** The client that has not called for the longest time is forgotten, and so has full buckets again. */
     static final int MAX_CLIENTS = 10_000;
     static final long MAX_WAITING_BYTES = 32 << 20;
-    /** Waiting calls hold memory of their edge, which refuses all clients near a sixteenth of the heap. So they get the heap divided by this at most. */
-    private static final int HEAP_PARTS = 32;
     /** The waiting calls of one client get the memory of all divided by this. */
     private static final int CLIENT_PARTS = 4;
     /** An estimate of the objects of a waiting call. */
@@ -77,10 +75,11 @@ final class RateLimiter {
     private record Waiting(ClientCall call, Reply<CallPermit> reply, long untilNanos) {
     }
 
+    /** @param maxHeapBytes of waiting calls. They hold memory of their edge too, so this has to be below the limit at which the edge refuses all clients */
     RateLimiter(LimitTimer timer, Supplier<Mode> mode, long maxHeapBytes) {
         this.timer = timer;
         this.mode = mode;
-        maxWaitingBytes = Math.min(MAX_WAITING_BYTES, maxHeapBytes / HEAP_PARTS);
+        maxWaitingBytes = Math.min(MAX_WAITING_BYTES, maxHeapBytes);
     }
 
     /** Replaces the limits, also for the calls that wait. */

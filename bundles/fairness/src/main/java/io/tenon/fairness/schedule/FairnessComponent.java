@@ -2,6 +2,7 @@ package io.tenon.fairness.schedule;
 
 import io.tenon.api.Slot;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.spi.call.CallFilter;
@@ -21,9 +22,6 @@ import org.osgi.service.component.annotations.Reference;
 /** Registers the fair queues unless {@code --tenon-fairness=false} turns them off. Calls then do not pay for a filter. */
 @Component(service = {}, immediate = true)
 public final class FairnessComponent {
-    /** Waiting requests may take this part of the heap. */
-    private static final int HEAP_PART = 4;
-
     private final FairnessFilter filter;
     private final List<ServiceRegistration<?>> services;
 
@@ -31,7 +29,7 @@ public final class FairnessComponent {
     public FairnessComponent(BundleContext context, @Reference NodeConfig config, @Reference LocalMember self, @Reference(target = Slot.TARGET) PeerCalls calls,
                              @Reference(target = Slot.TARGET) PeerBook book, @Reference(target = Slot.TARGET) Proposals proposals) {
         ContentionProtocol peers = new ContentionProtocol(self, calls, () -> book.page().members());
-        filter = new FairnessFilter(peers::ask, () -> proposals.leader() != 0, Runtime.getRuntime().maxMemory() / HEAP_PART, System::nanoTime);
+        filter = new FairnessFilter(peers::ask, () -> proposals.leader() != 0, HeapBudget.FAIR_QUEUES.bytes(), System::nanoTime);
         services = !config.isOn("tenon-fairness") ? List.of() : List.of(
                 context.registerService(CallFilter.class, filter, new Hashtable<>()),
                 context.registerService(MetricSource.class, filter, new Hashtable<>()),

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class RateLimiterTest {
     private final ManualTimer timer = new ManualTimer();
     private Mode mode = Mode.ENFORCE;
-    private RateLimiter limiter = new RateLimiter(timer, () -> mode, 4L << 30);
+    private RateLimiter limiter = new RateLimiter(timer, () -> mode, 128 << 20);
     private long connection;
 
     private void limit(String flag) {
@@ -141,7 +141,7 @@ class RateLimiterTest {
 
     @Test
     void waitingCallsTakeA32ndOfASmallHeap() {
-        limiter = new RateLimiter(timer, () -> mode, 256 << 20);
+        limiter = new RateLimiter(timer, () -> mode, 8 << 20);
         limit("*=1/s");
         for (int count = 0; count < 100; count++) {
             call("client" + count % 10, Kind.WRITE, (1 << 20) - RateLimiter.CALL_OVERHEAD_BYTES, OptionalLong.empty());

@@ -4,11 +4,12 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.ToNumberPolicy;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.yaml.YamlWriter;
 
 /** The text of an object, with a limit: indentation makes it much longer than the stored value. Used once, by one thread. */
 final class BoundedText implements Appendable {
-    private static final long MAX_CHARACTERS = Math.min(6 << 20, Runtime.getRuntime().maxMemory() / 128);
+    private static final long MAX_CHARACTERS = Math.min(6 << 20, HeapBudget.TASK.bytes() / 32);
     /** Numbers keep their digits. */
     private static final Gson JSON = new GsonBuilder().setObjectToNumberStrategy(ToNumberPolicy.LAZILY_PARSED_NUMBER).create();
 

@@ -155,19 +155,18 @@ public final class MetadataGuard extends ChannelInboundHandlerAdapter {
         private static final int FEWEST_BYTES = 64 << 10;
         /** Metadata up to this size is not counted; hardly any request has more. */
         static final int FREE_BYTES = 8 << 10;
-        /** Share of the heap for incomplete metadata of all connections together. */
-        private static final int WAITING_SHARE = 16;
-        /** Each event loop decodes the metadata of one request at a time; as strings it takes up to four times the space. */
-        private static final int DECODING_SHARE = 4 * 4;
 
         private final int mostOfOneBytes;
         private final AtomicLong freeBytes;
 
-        /** @param eventLoops number of loops that decode requests at the same time */
-        public MetadataBudget(long heapBytes, int eventLoops) {
-            mostOfOneBytes = Math.clamp(heapBytes / DECODING_SHARE / eventLoops, FEWEST_BYTES, MOST_BYTES);
+        /**
+         * @param bytes      for the incomplete metadata of all connections together, and the same for the metadata that are being decoded
+         * @param eventLoops number of loops that decode requests at the same time, each one request
+         */
+        public MetadataBudget(long bytes, int eventLoops) {
+            mostOfOneBytes = Math.clamp(bytes / eventLoops, FEWEST_BYTES, MOST_BYTES);
             // A single request always fits.
-            freeBytes = new AtomicLong(Math.max(heapBytes / WAITING_SHARE, 2L * mostOfOneBytes));
+            freeBytes = new AtomicLong(Math.max(bytes, 2L * mostOfOneBytes));
         }
 
         /** The limit for one request. */

@@ -8,6 +8,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.ThreadExecutorMap;
+import io.tenon.api.memory.HeapBudget;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Arrays;
@@ -31,8 +32,6 @@ public final class WaitingCalls {
     public static final Duration DRAIN_TIMEOUT = LONGEST_WAIT.minusSeconds(1);
     /** Limit of waiting calls. */
     private static final int MOST_CALLS = 65_536;
-    /** Share of the heap for their metadata. */
-    private static final int METADATA_SHARE = 32;
 
     private final Duration longestWait;
     private final Function<String, Optional<ServerMethodDefinition<?, ?>>> methods;
@@ -40,7 +39,7 @@ public final class WaitingCalls {
     /** By name of a service that went: until when calls wait for it. */
     private final Map<String, Long> awayUntilNanos = new ConcurrentHashMap<>();
     private final Set<Waiting> waiting = ConcurrentHashMap.newKeySet();
-    private final long mostMetadataBytes = Runtime.getRuntime().maxMemory() / METADATA_SHARE;
+    private final long mostMetadataBytes = HeapBudget.OPEN_CALLS.bytes() / 4;
     private final AtomicLong metadataBytes = new AtomicLong();
 
     /** @param methods looks up a registered method by its full name */

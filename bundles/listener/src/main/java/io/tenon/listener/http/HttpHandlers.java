@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.request.RequestMemory;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -34,8 +35,6 @@ import org.slf4j.LoggerFactory;
 public final class HttpHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(HttpHandlers.class);
 
-    private static final int OWN_HEAP_PART = 16;
-
     private final HttpSettings settings;
     private final RequestMemory memory;
     private final Map<String, Supplier<Handler>> handlers = new ConcurrentHashMap<>();
@@ -48,7 +47,7 @@ public final class HttpHandlers {
 
     /** With memory of its own for requests. */
     public HttpHandlers(HttpSettings settings) {
-        this(settings, new RequestMemory(Runtime.getRuntime().maxMemory() / OWN_HEAP_PART, RequestMemory.STALL_TIME, System::nanoTime));
+        this(settings, new RequestMemory(HeapBudget.OPEN_CALLS.bytes() / 2, RequestMemory.STALL_TIME, System::nanoTime));
     }
 
     public HttpHandlers(HttpSettings settings, RequestMemory memory) {

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.metrics.MetricSink;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +52,7 @@ public final class UnsentBytes {
 
     /** The JVM allows as much direct memory as heap. The other half is for requests, TLS, and gaps in Netty's pools. */
     public static UnsentBytes ofHeap() {
-        return new UnsentBytes(Runtime.getRuntime().maxMemory() / 2, System::nanoTime);
+        return new UnsentBytes(HeapBudget.heapBytes() / 2, System::nanoTime);
     }
 
     /** A handler for one connection. It counts the writes that pass it. */

@@ -22,7 +22,7 @@ class MetadataGuardTest {
     private static final int PREFACE_BYTES = 24;
 
     /** Allows 2 MiB of incomplete metadata, and 1 MiB for one request. */
-    private final MetadataBudget room = new MetadataBudget(32 << 20, 2);
+    private final MetadataBudget room = new MetadataBudget(2 << 20, 2);
     private final EmbeddedChannel first = connect();
     private final EmbeddedChannel second = connect();
     private final EmbeddedChannel third = connect();
@@ -47,8 +47,8 @@ class MetadataGuardTest {
     @Test
     void limitGrowsWithHeapUpToEtcdLimit() {
         assertEquals(1 << 20, room.mostOfOneBytes());
-        assertEquals(16 << 20, new MetadataBudget(256L << 20, 1).mostOfOneBytes());
-        assertEquals(16 << 20, new MetadataBudget(2L << 30, 8).mostOfOneBytes());
+        assertEquals(16 << 20, new MetadataBudget(16 << 20, 1).mostOfOneBytes());
+        assertEquals(16 << 20, new MetadataBudget(128 << 20, 8).mostOfOneBytes());
     }
 
     @Test

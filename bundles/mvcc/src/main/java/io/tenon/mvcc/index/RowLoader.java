@@ -1,14 +1,16 @@
 package io.tenon.mvcc.index;
 
+import io.tenon.api.memory.HeapBudget;
+
 /**
  * Puts stored rows into an index. They come in the order of their revisions, and their keys lie anywhere in the tree: inserted one by one, each costs
  * cache misses on its whole path, and the collector copies growing leaves repeatedly. So rows are
  * gathered, and go in by key. One owner.
  */
 public final class RowLoader {
-    /** The heap has at least this many bytes for each gathered row, and for each byte of a key: so a tenth of the heap is used. */
-    private static final int HEAP_BYTES_A_ROW = 2 << 10;
-    private static final int HEAP_BYTES_A_KEY_BYTE = 32;
+    /** The task has at least this many bytes for each gathered row, and for each byte of a key: so less than half of them are used. */
+    private static final int HEAP_BYTES_A_ROW = 512;
+    private static final int HEAP_BYTES_A_KEY_BYTE = 8;
     private static final int MOST_ROWS = 1 << 20;
 
     private final KeyIndex index;
@@ -17,7 +19,7 @@ public final class RowLoader {
     private RowBuffer rows = new RowBuffer();
 
     public RowLoader(KeyIndex index) {
-        this(index, (int) Math.min(Runtime.getRuntime().maxMemory() / HEAP_BYTES_A_ROW, MOST_ROWS));
+        this(index, (int) Math.min(HeapBudget.TASK.bytes() / HEAP_BYTES_A_ROW, MOST_ROWS));
     }
 
     RowLoader(KeyIndex index, int mostRows) {

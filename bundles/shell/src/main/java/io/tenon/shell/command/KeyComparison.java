@@ -15,6 +15,7 @@ import io.tenon.api.config.UrlAddress;
 import io.tenon.api.kv.KeyPrefix;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.kv.RangeResult;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerRequest;
@@ -37,7 +38,7 @@ import java.util.Optional;
 final class KeyComparison {
     static final int MAX_DIFFERENCES = 50;
     /** A page is read whole, and copied several times. Any key may have a value of 1.5 MiB. */
-    private static final int PAGE_KEYS = Math.clamp(Runtime.getRuntime().maxMemory() >> 25, 4, 30);
+    private static final int PAGE_KEYS = Math.clamp(HeapBudget.TASK.bytes() >> 23, 4, 30);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
     private static final int OK = 200;
     private static final int MAX_ERROR_BYTES = 200;

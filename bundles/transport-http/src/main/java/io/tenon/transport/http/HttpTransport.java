@@ -6,6 +6,7 @@ import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.SnapshotOutcome;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.request.RequestMemory;
@@ -61,7 +62,6 @@ public final class HttpTransport implements PeerTransport, PeerStreams, MetricSo
     /** Entries in one message of a member, of Tenon or of etcd. */
     private static final long APPEND_BYTES = 1 << 20;
     private static final long ENTRY_OVERHEAD_BYTES = 512 << 10;
-    private static final int HEAP_PART = 8;
     private static final Duration STOP = Duration.ofSeconds(2);
     static final String REMOVED = "the member has been permanently removed from the cluster";
 
@@ -119,7 +119,7 @@ public final class HttpTransport implements PeerTransport, PeerStreams, MetricSo
      */
     static RequestMemory memory(NodeConfig.Limits limits) {
         long mostMessageBytes = APPEND_BYTES + limits.maxRequestBytes() + ENTRY_OVERHEAD_BYTES;
-        return new RequestMemory(Math.max(Runtime.getRuntime().maxMemory() / HEAP_PART, mostMessageBytes), RequestMemory.STALL_TIME, System::nanoTime);
+        return new RequestMemory(Math.max(HeapBudget.PEER_REQUESTS.bytes(), mostMessageBytes), RequestMemory.STALL_TIME, System::nanoTime);
     }
 
     /** Called on the apply loop. */

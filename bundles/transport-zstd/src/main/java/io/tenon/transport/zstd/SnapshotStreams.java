@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.SnapshotOutcome;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.spi.transport.MalformedMessageException;
 import io.tenon.spi.transport.OutgoingSnapshot;
 import io.tenon.spi.transport.PeerMessages;
@@ -34,7 +35,7 @@ final class SnapshotStreams {
     /** The kernel saves one at a time, but the stream of a lost leader may not have timed out yet. */
     static final int MAX_RECEIVING = 2;
     /** The message before the state has the tree of the v2 API. */
-    static final long MAX_MESSAGE_BYTES = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 8);
+    static final long MAX_MESSAGE_BYTES = Math.min(64 << 20, HeapBudget.PEER_REQUESTS.bytes());
     /** A transfer is aborted when no frame has arrived for this long. */
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
     /** After the last frame, the receiver may take this multiple of that time to make the snapshot durable. */

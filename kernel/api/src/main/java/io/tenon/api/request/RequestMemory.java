@@ -1,6 +1,8 @@
 package io.tenon.api.request;
 
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.memory.HeapAccount;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.metrics.MetricSink;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -26,11 +28,13 @@ public final class RequestMemory {
     public static final int STEP_BYTES = 16 << 10;
     /** A small request needs a moment. */
     static final Duration PART_TIME = Duration.ofSeconds(1);
-    private static final int HEAP_PART = 8;
     /** A value of the largest size takes this much as JSON or as a form, beside its decoded bytes. */
     private static final int LARGEST_FORM = 4;
 
     private final long limitBytes;
+    /** Granted whatever the other users of the heap hold. */
+    private final long guaranteedBytes;
+    private final HeapAccount account = HeapAccount.open(this::takenBytes);
     private final long stallNanos;
     private final LongSupplier clockNanos;
     private final LongAdder refused;
@@ -41,11 +45,18 @@ public final class RequestMemory {
     private volatile long takenBytes;
 
     /**
+     * A budget that does not yield to the other users of the heap.
+     *
      * @param stallTime  after which a request without progress may lose its share
      * @param clockNanos as {@link System#nanoTime}
      */
     public RequestMemory(long limitBytes, Duration stallTime, LongSupplier clockNanos) {
+        this(limitBytes, limitBytes, stallTime, clockNanos);
+    }
+
+    private RequestMemory(long limitBytes, long guaranteedBytes, Duration stallTime, LongSupplier clockNanos) {
         this.limitBytes = limitBytes;
+        this.guaranteedBytes = guaranteedBytes;
         this.stallNanos = stallTime.toNanos();
         this.clockNanos = clockNanos;
         refused = new LongAdder();
@@ -54,16 +65,17 @@ public final class RequestMemory {
 
     private RequestMemory(RequestMemory whole) {
         limitBytes = whole.limitBytes / 2;
+        guaranteedBytes = limitBytes;
         stallNanos = PART_TIME.toNanos();
         clockNanos = whole.clockNanos;
         refused = whole.refused;
         parts = Optional.empty();
     }
 
-    /** An eighth of this process's heap, or more if the largest request needs it. */
+    /** The budget of the clients' requests. It yields to the other users of the heap, but the largest request always fits. */
     public static RequestMemory ofHeap(NodeConfig.Limits limits) {
-        return new RequestMemory(Math.max(Runtime.getRuntime().maxMemory() / HEAP_PART, (long) LARGEST_FORM * limits.maxRequestBytes()), STALL_TIME,
-                System::nanoTime);
+        long largestBytes = (long) LARGEST_FORM * limits.maxRequestBytes();
+        return new RequestMemory(Math.max(HeapBudget.REQUESTS.bytes(), largestBytes), largestBytes, STALL_TIME, System::nanoTime);
     }
 
     /**
@@ -214,13 +226,13 @@ public final class RequestMemory {
         // Removed from the list while stalled shares are reclaimed, so that it cannot lose its own memory.
         shares.remove(share);
         long moreBytes = Math.max(0, wantedBytes - share.bytes);
-        while (takenBytes + moreBytes > limitBytes && !shares.isEmpty() && nowNanos - shares.getFirst().progressNanos >= stallNanos) {
+        while (!fits(moreBytes) && !shares.isEmpty() && nowNanos - shares.getFirst().progressNanos >= stallNanos) {
             Share stalled = shares.getFirst();
             giveBack(stalled);
             refused.increment();
             stalled.onLost.run();
         }
-        boolean fits = takenBytes + moreBytes <= limitBytes;
+        boolean fits = fits(moreBytes);
         if (fits) {
             takenBytes += moreBytes;
             share.bytes += moreBytes;
@@ -230,6 +242,11 @@ public final class RequestMemory {
             shares.addLast(share);
         }
         return fits;
+    }
+
+    private boolean fits(long moreBytes) {
+        long bytes = takenBytes + moreBytes;
+        return bytes <= limitBytes && (moreBytes == 0 || bytes <= guaranteedBytes || account.admits(bytes));
     }
 
     private void giveBack(Share share) {

@@ -7,6 +7,7 @@ import io.tenon.api.call.CallProgress;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.ClientCalls;
 import io.tenon.api.call.EndedCall;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.spi.state.Handover;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,8 +31,6 @@ public final class FilterChain implements ClientCalls {
     public static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(30);
     /** A call that has waited this long for a filter is refused, if its client has given up or if the filter is strict. */
     public static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
-    /** The ends that are kept for one successor take at most the heap divided by this. */
-    private static final int HEAP_PARTS = 32;
 
     private final long maxBacklogBytes;
     private final LongSupplier clockNanos;
@@ -47,7 +46,7 @@ public final class FilterChain implements ClientCalls {
 
     /** A chain that fits this process. */
     public FilterChain() {
-        this(Runtime.getRuntime().maxMemory() / HEAP_PARTS, System::nanoTime);
+        this(HeapBudget.OPEN_CALLS.bytes() / 4, System::nanoTime);
     }
 
     /** @param maxBacklogBytes limits the memory of the ends that are kept for the successor of one filter */

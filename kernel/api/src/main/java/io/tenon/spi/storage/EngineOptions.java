@@ -1,5 +1,7 @@
 package io.tenon.spi.storage;
 
+import io.tenon.api.memory.HeapBudget;
+
 /**
  * Settings every engine understands.
  *
@@ -14,6 +16,6 @@ public record EngineOptions(long cacheBytes, boolean sync) {
      * @param heapParts the engine's default: the heap divided by this
      */
     public long cacheBytesOr(int heapParts) {
-        return cacheBytes > 0 ? cacheBytes : Runtime.getRuntime().maxMemory() / heapParts;
+        return cacheBytes > 0 ? cacheBytes : HeapBudget.heapBytes() / heapParts;
     }
 }

@@ -4,9 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.config.Flags;
+import io.tenon.api.config.NodeConfig;
+import io.tenon.api.memory.HeapAccount;
+import io.tenon.api.memory.HeapBudget;
+import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Requests that share a megabyte; the tests set the clock. */
@@ -85,5 +92,22 @@ class RequestMemoryTest {
         assertEquals(List.of("small"), lost);
         more.complete();
         assertFalse(more.isHeld());
+    }
+
+    @Test
+    void onlyTheLargestRequestFitsWhileOthersFillTheHeap() {
+        NodeConfig.Limits limits = Flags.parse(Map.of("max-request-bytes", String.valueOf(Math.min(HeapBudget.REQUESTS.bytes() / 8, 256 << 20)))).limits();
+        RequestMemory.Share share = RequestMemory.ofHeap(limits).share(() -> { });
+        AtomicLong stateBytes = new AtomicLong(HeapAccount.poolBytes());
+        HeapAccount state = HeapAccount.open(stateBytes::get);
+        try {
+            assertTrue(share.take(4L * limits.maxRequestBytes()));
+            assertFalse(share.take(HeapBudget.REQUESTS.bytes()));
+        } finally {
+            stateBytes.set(0);
+            Reference.reachabilityFence(state);
+        }
+        assertTrue(share.take(HeapBudget.REQUESTS.bytes()));
+        share.release();
     }
 }

@@ -9,6 +9,8 @@ import io.tenon.api.config.SlowWarnings;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.loop.LoopHost;
+import io.tenon.api.memory.HeapAccount;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.runtime.member.apply.ApplyLoop;
 import io.tenon.runtime.member.apply.StateMachines;
 import io.tenon.runtime.member.consensus.CurrentConsensus;
@@ -48,12 +50,8 @@ import org.slf4j.LoggerFactory;
 public final class NodeParts {
     private static final Logger LOG = LoggerFactory.getLogger(NodeParts.class);
     private static final long BATCH_BYTES = 16L << 20;
-    /** Share of the heap that unsaved rows may take. */
-    private static final long TAIL_SHARE_OF_HEAP = 8;
     /** After a stall of the engine, all unsaved rows become one commit. It needs twice its size on the disk. */
     private static final long MAX_TAIL_BYTES = 256L << 20;
-    /** Share of the heap that payloads of proposals may take; each is there a second time as the decoded request. */
-    private static final long PROPOSALS_SHARE_OF_HEAP = 16;
     /** The reader of the change feed stops after its flag was unset, and uploads the last changes meanwhile. */
     private static final long FEED_END_DELAY_NANOS = 60_000_000_000L;
 
@@ -73,6 +71,8 @@ public final class NodeParts {
     private final ApplyLoop applyLoop;
     private final Snapshots snapshots;
     private final StallDetector stalls;
+    @SuppressWarnings("UnusedVariable") // An account counts as long as its user refers to it.
+    private final HeapAccount heapAccount;
     private volatile BooleanSupplier serves = () -> true;
     private volatile long changeFeedBytes;
     private volatile long flagsChangedNanos;
@@ -86,9 +86,8 @@ public final class NodeParts {
         log = new CurrentLog(openLog);
         this.generations = generations;
         headers = new ResponseHeaders(identity);
-        long heapBytes = Runtime.getRuntime().maxMemory();
         long requestTimeoutNanos = config.timing().requestTimeout().toNanos();
-        changeFeedBytes = changeFeedBytes(config, heapBytes);
+        changeFeedBytes = changeFeedBytes(config);
         logFolder = DataDirectory.of(config).wal();
         storage = new StorageCoordinator(host, new StorageCoordinator.BatchLimits(config.storage().batchInterval().toNanos(), config.storage().batchLimit(),
                 BATCH_BYTES, environment.maxUnsavedBytes()), work -> applyLoop().mustRun(work),
@@ -104,7 +103,7 @@ public final class NodeParts {
                         || members().stream().noneMatch(member -> member.id() == identity.memberId() && !member.learner()), this::raiseNoSpaceAlarm);
         pipeline = new ProposalPipeline(new RequestCodec(config.compat()), new RequestIds(identity.memberId(), environment.wallMillis().getAsLong()),
                 new ProposalPipeline.Bounds(config.limits().maxRequestBytes(), requestTimeoutNanos, ProposalPipeline.Bounds.MOST_WAITING,
-                        heapBytes / PROPOSALS_SHARE_OF_HEAP, SlowWarnings.of(config.flags()).apply()),
+                        HeapBudget.PROPOSALS.bytes(), SlowWarnings.of(config.flags()).apply()),
                 new ProposalPipeline.Environment(ProposalPipeline.ProposalCheck.unlessBehind(() -> applyLoop().entriesBehind(),
                         (kind, request) -> peers.check(kind, request).or(() -> quota.check(kind, request))),
                         new TimeoutCause(config.timing().election().toNanos(), this::consensusStatus, this::members, messageRouter::connectedForNanos),
@@ -119,6 +118,7 @@ public final class NodeParts {
         snapshots = new Snapshots(new Snapshots.Dependencies(host, log::release, storage, machines, applyLoop, messageRouter, pipeline.consensus(),
                 environment.databaseFiles(), generations, onFailure));
         stalls = new StallDetector(new StallDetector.Parts(host, applyLoop, storage, pipeline.consensus()), config.timing());
+        heapAccount = HeapAccount.open(() -> pipeline.waitingBytes() + storage.sealedBytes());
     }
 
     /**
@@ -135,7 +135,7 @@ public final class NodeParts {
         pipeline.limit(config.limits().maxRequestBytes(), SlowWarnings.of(config.flags()).apply());
         storage.limitBatches(config.storage().batchInterval().toNanos(), config.storage().batchLimit());
         flagsChangedNanos = host.nowNanos();
-        changeFeedBytes = changeFeedBytes(config, Runtime.getRuntime().maxMemory());
+        changeFeedBytes = changeFeedBytes(config);
     }
 
     private void resizeChangeFeed(long nowNanos) {
@@ -147,16 +147,17 @@ public final class NodeParts {
 
     /** The limit of unsaved rows that suits the heap of this process. */
     static long defaultMaxUnsavedBytes() {
-        return Math.min(Runtime.getRuntime().maxMemory() / TAIL_SHARE_OF_HEAP, MAX_TAIL_BYTES);
+        return Math.min(HeapBudget.UNSAVED_ROWS.bytes(), MAX_TAIL_BYTES);
     }
 
     /** 0 if no bundle reads the feed. A flag may give it half of the heap at most. */
-    private static long changeFeedBytes(NodeConfig config, long heapBytes) {
+    private static long changeFeedBytes(NodeConfig config) {
+        long heapBytes = HeapBudget.heapBytes();
         return ChangeFeedLimit.of(config).map(asked -> {
             if (asked.bytes() > heapBytes / 2) {
                 LOG.warn("--{} is limited to half of the heap bytes={} hint=\"raise TENON_HEAP\"", asked.flag(), heapBytes / 2);
             }
-            return asked.bytes() > 0 ? Math.min(asked.bytes(), heapBytes / 2) : Math.min(heapBytes / TAIL_SHARE_OF_HEAP, MAX_TAIL_BYTES);
+            return asked.bytes() > 0 ? Math.min(asked.bytes(), heapBytes / 2) : Math.min(HeapBudget.CHANGE_FEED.bytes(), MAX_TAIL_BYTES);
         }).orElse(0L);
     }
 

@@ -2,6 +2,7 @@ package io.tenon.edge.grpc.call;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.tenon.api.CallContext;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.request.RequestMemory;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
@@ -9,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,9 +28,13 @@ public final class EventLoopQueue implements Executor {
     /** Requests up to this size are always served. */
     private static final int SMALL_BYTES = 4 << 10;
     /** Limit of the others, on one event loop. */
-    private static final long MOST_REQUEST_BYTES = Runtime.getRuntime().maxMemory() / 16;
+    private static final long MOST_REQUEST_BYTES = HeapBudget.OPEN_CALLS.bytes() / 2;
     /** Large requests leave a quarter of that to the others. */
     private static final long MAX_LARGE_REQUEST_BYTES = MOST_REQUEST_BYTES / 4 * 3;
+    /** Answers up to this size are not counted. The limit of open calls bounds their sum. */
+    private static final int SMALL_ANSWER_BYTES = 2 << 10;
+    /** Limit of the other answers that wait for one event loop. */
+    private static final long MAX_ANSWER_BYTES = HeapBudget.ANSWERS.bytes() / 2;
     /** The answers of one connection in one turn: enough to share a system call, and a millisecond of work at most. */
     static final int MAX_ANSWERS_IN_TURN = 64;
     /** The pieces that all long answers together may write in one round without queueing. With TLS, they are about a millisecond of work too. */
@@ -39,6 +45,8 @@ public final class EventLoopQueue implements Executor {
     private final EventExecutor loop;
     /** Of the requests that wait for the node. Owned by the event loop. */
     private long requestBytes;
+    /** Of the answers that wait for the event loop. */
+    private final AtomicLong answerBytes = new AtomicLong();
     /** Of the current round. If it is not 0, a task that resets it is queued. Owned by the event loop. */
     private long burstBytes;
     private final CallContext anonymous = new CallContext(this, "");
@@ -205,6 +213,26 @@ public final class EventLoopQueue implements Executor {
     /** Small requests are never refused here. If they counted, a flood of them would get the larger requests of other clients refused. */
     private static int counted(int bytes) {
         return bytes <= SMALL_BYTES ? 0 : bytes;
+    }
+
+    /**
+     * Counts an answer until {@link #answerLeaves}: the threads that read may be faster than the event loop that sends. Thread-safe.
+     *
+     * @return false if others wait, and they are too many together; the answer is counted all the same
+     */
+    boolean answerArrives(int bytes) {
+        if (bytes <= SMALL_ANSWER_BYTES) {
+            return true;
+        }
+        long beforeBytes = answerBytes.getAndAdd(bytes);
+        return beforeBytes == 0 || beforeBytes + bytes <= MAX_ANSWER_BYTES;
+    }
+
+    /** Thread-safe. */
+    void answerLeaves(int bytes) {
+        if (bytes > SMALL_ANSWER_BYTES) {
+            answerBytes.addAndGet(-bytes);
+        }
     }
 
     /** Counts a piece of a long answer, and returns true if it may be written at once. Called on the event loop. */

@@ -1,5 +1,6 @@
 package io.tenon.edge.grpc.call;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.grpc.Attributes;
@@ -19,8 +20,10 @@ import io.tenon.api.call.CallOutcome;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EtcdCalls;
 import io.tenon.api.kv.RangePages;
+import io.tenon.api.kv.RangeResult;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.grpc.call.CallOrigin;
+import io.tenon.wire.etcdserverpb.TxnResponse;
 import java.io.InputStream;
 import java.util.Objects;
 import java.util.Optional;
@@ -58,6 +61,8 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
     /** The thread that answers sets one of the two, before it hands the call back to its event loop. */
     private A answer;
     private Refusal refusal;
+    /** As counted by {@link EventLoopQueue#answerArrives}. */
+    private int answerBytes;
     /** Present while the answer is sent in pieces. */
     private Optional<AnswerSender> sending = Optional.empty();
     private volatile boolean left;
@@ -155,7 +160,7 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
         }
     }
 
-    /** The filters have delayed the call. Its client may have left meanwhile, or lost its permission. */
+    /** The filters, or a lack of memory, have delayed the call. Its client may have left meanwhile, or lost its permission. */
     private void afterWait() {
         if (ended) {
             abandon();
@@ -272,8 +277,47 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
             askAgain();
             return;
         }
+        int bytes = sizeOf(answer);
+        if (!loopQueue.answerArrives(bytes) && method.demand().apply(request).isRead()) {
+            loopQueue.answerLeaves(bytes);
+            loopQueue.complete(new LaterRead());
+            return;
+        }
         this.answer = answer;
+        answerBytes = bytes;
         loopQueue.complete(this);
+    }
+
+    /** The size of the rows in an answer that may have some. */
+    private static int sizeOf(Object answer) {
+        int bytes = 0;
+        if (answer instanceof RangeResult range) {
+            for (ByteString row : range.kvs()) {
+                bytes += row.size();
+            }
+        } else if (answer instanceof TxnResponse txn) {
+            bytes = txn.getSerializedSize();
+        }
+        return bytes;
+    }
+
+    /** Takes the place of an answer for which the event loop had no memory: the call reads again when the earlier answers of its connection are sent. */
+    private final class LaterRead extends EventLoopQueue.Task.Linked implements EventLoopQueue.Answer {
+
+        @Override
+        public void run() {
+            afterWait();
+        }
+
+        @Override
+        public void drop() {
+            refuse(Refusals.SERVER_STOPPED);
+        }
+
+        @Override
+        public Object connection() {
+            return UnaryCall.this.connection();
+        }
     }
 
     private boolean isOutdated() {
@@ -308,6 +352,7 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
     /** The answer has reached the event loop. The client may have left meanwhile. */
     @Override
     public void run() {
+        loopQueue.answerLeaves(answerBytes);
         long tookNanos = System.nanoTime() - askedNanos;
         calls.answered(call, tookNanos);
         calls.times().answered(method.name(), Optional.ofNullable(refusal), tookNanos);

@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.edge.grpc.call.CallServices;
 import io.tenon.edge.grpc.call.ResponseWriter;
 import io.tenon.edge.grpc.call.ServiceBuilder;
@@ -16,13 +17,12 @@ import java.util.concurrent.atomic.AtomicLong;
 final class ConcurrencyCalls {
     /** Limit of open calls per service: each may have a watch. */
     private static final int MOST_CALLS = 10_000;
-    /** Share of the heap for their requests: a name may have a megabyte, and is there several times. */
-    private static final int HEAP_SHARE = 128;
 
     private final CallServices calls;
     private final NodeCalls methods;
     private final AtomicInteger open = new AtomicInteger();
-    private final long mostBytes = Runtime.getRuntime().maxMemory() / HEAP_SHARE;
+    /** For their requests: a name may have a megabyte, and is there several times. */
+    private final long mostBytes = HeapBudget.OPEN_CALLS.bytes() / 16;
     private final AtomicLong requestBytes = new AtomicLong();
 
     ConcurrencyCalls(CallServices calls, NodeCalls methods) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.tenon.api.memory.HeapBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -74,7 +75,7 @@ class EventLoopQueueTest {
 
     @Test
     void floodOfSmallRequestsLeavesMemoryForLargerOnes() {
-        for (long bytes = 0; bytes < Runtime.getRuntime().maxMemory() / 8; bytes += 4_000) {
+        for (long bytes = 0; bytes < HeapBudget.OPEN_CALLS.bytes(); bytes += 4_000) {
             assertTrue(queue.takes(4_000));
         }
         assertTrue(queue.takes(10_000));

@@ -5,6 +5,7 @@ import io.tenon.api.Slot;
 import io.tenon.api.auth.Gate;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.edge.json.gateway.JsonClient.RequestSource;
 import io.tenon.edge.json.gateway.RequestDecoder.Limits;
@@ -40,8 +41,6 @@ public final class GatewayHandler extends Handler.Abstract implements Graceful {
     private static final String TIMEOUT = "Grpc-Timeout";
     /** etcd accepts messages up to this much above {@code --max-request-bytes}. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
-    /** Share of the heap for messages that clients have not read. */
-    private static final int HEAP_SHARE = 16;
 
     private static final String NAME_IGNORED = "CommonName of client sending a request against gateway will be ignored and not used as expected";
 
@@ -63,7 +62,7 @@ public final class GatewayHandler extends Handler.Abstract implements Graceful {
         var decoding = new ReentrantLock();
         this.limits = () -> new Limits(config.limits().maxRequestBytes() + MESSAGE_OVERHEAD_BYTES, memory, decoding);
         this.calls = new OpenCalls(methods, new JsonResponseWriter.Shared(errorJson,
-                new ResponseMemory(Runtime.getRuntime().maxMemory() / HEAP_SHARE, System::nanoTime)));
+                new ResponseMemory(HeapBudget.JSON_RESPONSES.bytes(), System::nanoTime)));
     }
 
     @Override

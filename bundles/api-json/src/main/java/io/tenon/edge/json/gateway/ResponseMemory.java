@@ -1,5 +1,6 @@
 package io.tenon.edge.json.gateway;
 
+import io.tenon.api.memory.HeapAccount;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -15,15 +16,18 @@ final class ResponseMemory {
     static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final LongSupplier nanoTime;
-    private final AtomicLong freeBytes;
-    /** Stays free of {@link Share#takeSpare}. */
-    private final long reservedBytes;
+    private final long maxBytes;
+    private final AtomicLong usedBytes = new AtomicLong();
+    private final HeapAccount account = HeapAccount.open(usedBytes::get);
     private final Set<Share> shares = ConcurrentHashMap.newKeySet();
 
     ResponseMemory(long bytes, LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
-        freeBytes = new AtomicLong(bytes);
-        reservedBytes = bytes / 2;
+        maxBytes = bytes;
+    }
+
+    private boolean fits(long bytes) {
+        return bytes <= maxBytes && account.admits(bytes);
     }
 
     /** @param cutOff aborts the answer, which soon closes its share */
@@ -58,8 +62,8 @@ final class ResponseMemory {
 
         /** False if there is no memory for the message. */
         boolean take(int bytes) {
-            if (freeBytes.addAndGet(-bytes) < 0 && !ResponseMemory.this.cutOff(bytes)) {
-                freeBytes.addAndGet(bytes);
+            if (!fits(usedBytes.addAndGet(bytes)) && !ResponseMemory.this.cutOff(bytes)) {
+                usedBytes.addAndGet(-bytes);
                 return false;
             }
             if (heldBytes.get() == 0) {
@@ -72,8 +76,8 @@ final class ResponseMemory {
 
         /** Takes memory that an answer can do without; false if less than half of all memory would stay free. It disconnects no client. */
         boolean takeSpare(int bytes) {
-            if (freeBytes.addAndGet(-bytes) < reservedBytes) {
-                freeBytes.addAndGet(bytes);
+            if (!fits(2 * usedBytes.addAndGet(bytes))) {
+                usedBytes.addAndGet(-bytes);
                 return false;
             }
             heldBytes.addAndGet(bytes);
@@ -87,12 +91,12 @@ final class ResponseMemory {
 
         void giveBack(int bytes) {
             heldBytes.addAndGet(-bytes);
-            freeBytes.addAndGet(bytes);
+            usedBytes.addAndGet(-bytes);
         }
 
         /** Gives everything back. May be called again after a later {@link #take}. */
         void close() {
-            freeBytes.addAndGet(heldBytes.getAndSet(0));
+            usedBytes.addAndGet(-heldBytes.getAndSet(0));
             shares.remove(this);
         }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.testkit.state.FullHeapPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -62,5 +63,16 @@ class ResponseMemoryTest {
         idle.close();
         assertTrue(share("other").take(100));
         assertEquals(List.of(), cut);
+    }
+
+    @Test
+    void messageIsRefusedWhileOthersFillTheHeap() {
+        ResponseMemory.Share share = new ResponseMemory(Long.MAX_VALUE, nowNanos::get).share(() -> { });
+        try (FullHeapPool pool = new FullHeapPool()) {
+            assertTrue(share.take(Math.toIntExact(pool.minBytes())));
+            assertFalse(share.take(1));
+        }
+        assertTrue(share.take(1));
+        share.close();
     }
 }

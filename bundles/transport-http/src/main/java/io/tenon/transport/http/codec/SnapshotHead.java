@@ -2,6 +2,7 @@ package io.tenon.transport.http.codec;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.consensus.Message;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.spi.transport.MalformedMessageException;
 import io.tenon.spi.transport.PeerMessages;
@@ -16,7 +17,7 @@ import java.nio.ByteBuffer;
 /** The part of a snapshot's body before the state: a length and the message. */
 public final class SnapshotHead {
     /** The longest message: a member of etcd sends the tree of the v2 API in it. */
-    static final long MOST_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
+    static final long MOST_BYTES = Math.min(64L << 20, HeapBudget.PEER_REQUESTS.bytes());
 
     private SnapshotHead() {
     }

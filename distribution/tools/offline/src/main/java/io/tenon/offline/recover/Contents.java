@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.bolt.BoltBucket;
 import io.tenon.bolt.BoltFile;
 import io.tenon.spi.storage.Bucket;
@@ -29,7 +30,7 @@ import java.util.Set;
  * @param memberIds of the members and of the removed ones, in hexadecimal digits
  */
 record Contents(long revision, long compacted, LogMark place, List<ClusterMember> members, Set<String> memberIds) {
-    private static final long MAX_COUNTING_BYTES = Runtime.getRuntime().maxMemory() / 4;
+    private static final long MAX_COUNTING_BYTES = HeapBudget.TASK.bytes();
     private static final int KEY_HEAP_BYTES = 100;
     static final byte[] UNBOUNDED = {};
     static final String SCHEDULED_COMPACTION = "scheduledCompactRev";

@@ -5,6 +5,7 @@ import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
 import io.tenon.api.answer.AnswerMemory;
+import io.tenon.api.memory.HeapAccount;
 import io.tenon.api.memory.HeapBudget;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -41,7 +42,9 @@ public final class AnswerBudget implements AnswerMemory {
     private final LongSupplier clockNanos;
     /** Runs work after a moment. */
     private final Executor later;
-    private long takenBytes;
+    /** Written under the lock. */
+    private volatile long takenBytes;
+    private final HeapAccount account = HeapAccount.open(this::takenBytes);
     /** The share that has been idle longest comes first. */
     private final SequencedSet<Held> held = new LinkedHashSet<>();
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -98,7 +101,7 @@ public final class AnswerBudget implements AnswerMemory {
     }
 
     @Override
-    public synchronized long takenBytes() {
+    public long takenBytes() {
         return takenBytes;
     }
 
@@ -145,10 +148,10 @@ public final class AnswerBudget implements AnswerMemory {
     }
 
     private boolean fits(long bytes) {
-        return takenBytes == 0 ? bytes <= maxShareBytes : takenBytes + bytes <= limitBytes;
+        return takenBytes == 0 ? bytes <= maxShareBytes : takenBytes + bytes <= limitBytes && account.admits(takenBytes + bytes);
     }
 
-    private Held grant(Held share) {
+    private synchronized Held grant(Held share) {
         takenBytes += share.bytes;
         share.restsSinceNanos = clockNanos.getAsLong();
         held.addLast(share);
@@ -166,7 +169,7 @@ public final class AnswerBudget implements AnswerMemory {
             }
             refusedCount += late.size();
             if (!waiting.isEmpty()) {
-                resting.addAll(resting(takenBytes + waiting.peek().share.bytes - limitBytes, nowNanos));
+                resting.addAll(resting(takenBytes + waiting.peek().share.bytes - Math.min(limitBytes, account.limitBytes()), nowNanos));
                 later.execute(this::look);
             }
         }

@@ -356,6 +356,11 @@ public final class StorageCoordinator {
         sink.gauge("tenon_storage_unsaved_bytes", "Rows that are applied and wait for the storage engine.", sealedBytes.get());
     }
 
+    /** The bytes of the batches that wait for the engine. Thread-safe. */
+    public long sealedBytes() {
+        return sealedBytes.get();
+    }
+
     /** Thread-safe. */
     public boolean attached() {
         return engine.isPresent();

@@ -8,6 +8,7 @@ import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
 import io.tenon.api.answer.AnswerMemory.Share;
+import io.tenon.testkit.state.FullHeapPool;
 import io.tenon.testkit.state.RecordedReply;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -143,5 +144,20 @@ class AnswerBudgetTest {
         }
         first.release();
         assertTrue(budget.tryTake(100, NEVER_ASKED_BACK).isPresent());
+    }
+
+    @Test
+    void answerWaitsWhileOthersFillTheHeap() {
+        AnswerBudget large = new AnswerBudget(Long.MAX_VALUE / 4, 200, () -> nowNanos, later::add);
+        RecordedReply<Share> waiting = new RecordedReply<>();
+        Share first;
+        try (FullHeapPool pool = new FullHeapPool()) {
+            first = large.tryTake(pool.minBytes(), NEVER_ASKED_BACK).orElseThrow();
+            large.take(1, NEVER_ASKED_BACK, waiting);
+            assertFalse(waiting.done());
+        }
+        pass(Duration.ofSeconds(1));
+        waiting.answer().release();
+        first.release();
     }
 }
