@@ -467,7 +467,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
      * rows that a compaction has yet to remove; the summaries of the rows.
      */
     private record MvccHandover(Keyspace keyspace, List<HashKv.Hash> hashes, List<Compaction.Waiter> waiters, byte[][] forgotten) {
-        static final int FORMAT = 1;
+        static final int FORMAT = 2;
 
         static MvccHandover of(Keyspace keyspace, CompactionHashes hashes, Compaction compaction) {
             return new MvccHandover(keyspace, hashes.all(), compaction.waiters(), compaction.forgotten());

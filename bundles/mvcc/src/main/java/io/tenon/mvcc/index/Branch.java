@@ -5,6 +5,10 @@ import java.util.Arrays;
 /** Children in key order; every key of child i is below {@code bounds[i]}, every key of child i + 1 is not. At least one child. */
 final class Branch extends IndexNode {
     static final int MOST_CHILDREN = 64;
+    /** The object, and the headers of its three arrays. */
+    private static final int OBJECT_BYTES = 112;
+    /** The references to a child and to a bound, half as many spare ones, and a head. */
+    private static final int CHILD_BYTES = 3 * REFERENCE_BYTES + Long.BYTES;
     private IndexNode[] children;
     private byte[][] bounds;
     /** {@link KeyHeads} of the bounds, which all begin with {@link #prefix} bytes of the first one. */
@@ -113,6 +117,7 @@ final class Branch extends IndexNode {
         children[i + 1] = child;
         bounds[i] = bound;
         count++;
+        heapBytes += CHILD_BYTES + arrayBytes(bound.length) + child.heapBytes;
         rebuildHeads();
     }
 
@@ -146,10 +151,12 @@ final class Branch extends IndexNode {
         live = 0;
         stale = 0;
         newest = 0;
+        heapBytes = OBJECT_BYTES;
         for (int i = 0; i < count; i++) {
             live += children[i].live;
             stale += children[i].stale;
             newest = Math.max(newest, children[i].newest);
+            heapBytes += CHILD_BYTES + (i == 0 ? 0 : arrayBytes(bounds[i - 1].length)) + children[i].heapBytes;
         }
     }
 

@@ -11,8 +11,8 @@ final class CompactionSweep {
     /** A slice also ends after checking this many keys per revision it may forget. */
     private static final int KEYS_PER_REVISION = 16;
     /** Neighbours that together are this full become one. */
-    private static final int JOIN_KEYS = Leaf.MOST_KEYS * 3 / 4;
-    private static final int JOIN_BYTES = Leaf.MOST_BYTES / 2;
+    private static final int JOIN_KEYS = Leaf.MAX_KEYS * 3 / 4;
+    private static final int JOIN_BYTES = Leaf.MAX_KEY_BYTES / 2;
 
     private final RevisionCursor revisionCursor = new RevisionCursor();
     private byte[] scratch = new byte[256];
@@ -74,10 +74,14 @@ final class CompactionSweep {
         return own;
     }
 
-    private static boolean joinable(IndexNode left, IndexNode right) {
-        int together = left.count() + right.count();
-        return together <= JOIN_KEYS
-                && !(left instanceof Leaf a && right instanceof Leaf b && a.used() + b.used() > JOIN_BYTES);
+    private boolean joinable(IndexNode left, IndexNode right) {
+        return left.count() + right.count() <= JOIN_KEYS && !(left instanceof Leaf a && right instanceof Leaf b && !isSmallerJoined(a, b));
+    }
+
+    /** A compaction has to free memory, and joined leaves may have a shorter common prefix. */
+    private boolean isSmallerJoined(Leaf left, Leaf right) {
+        return KeyBlock.keyBytes(left.keys()) + KeyBlock.keyBytes(right.keys()) <= JOIN_BYTES
+                && left.join(right, epoch).heapBytes <= left.heapBytes + right.heapBytes;
     }
 
     private IndexNode join(IndexNode left, byte[] bound, IndexNode right) {
@@ -154,7 +158,7 @@ final class CompactionSweep {
             if (kept == 0) {
                 leaf.remove(i);
             } else {
-                leaf.replaceRun(i, scratch, truncate(leaf.block(), leaf.runStart(i), kept));
+                leaf.replaceRun(i, scratch, truncate(leaf.runs(), leaf.runStart(i), kept));
             }
             return;
         }

@@ -11,43 +11,58 @@ import java.util.List;
 final class IndexBuilder {
     private final long epoch;
     private final LeafWriter writer = new LeafWriter();
-    /** Buffer in which a leaf is built before it is copied at its exact size. */
-    private final Leaf bench;
     private final List<IndexNode> leaves = new ArrayList<>();
-    /** The first keys of all leaves but the first. */
+    /** Between the leaves. */
     private final List<byte[]> bounds = new ArrayList<>();
+    /** The complete keys of the next leaf. */
+    private final List<Leaf.Entry> entries = new ArrayList<>();
+    private long entryKeyBytes;
+    /** Has only the last key, which may get more revisions. */
+    private Leaf last;
     private byte[] lastKey = {};
 
     IndexBuilder(long epoch) {
         this.epoch = epoch;
-        bench = new Leaf(epoch);
+        last = new Leaf(epoch);
     }
 
     /** Keys ascend, and so do the revisions of each. @throws IllegalStateException a revision does not follow the one before */
     void add(byte[] key, NewRevision newRevision) {
-        if (bench.count() > 0 && Arrays.equals(key, lastKey)) {
-            writer.addRevision(bench, bench.count() - 1, newRevision);
+        if (last.count() > 0 && Arrays.equals(key, lastKey)) {
+            writer.addRevision(last, 0, newRevision);
             return;
         }
-        if (bench.count() == Leaf.MOST_KEYS || bench.used() + key.length > Leaf.MOST_BYTES) {
+        closeKey();
+        if (entries.size() == Leaf.MAX_KEYS || entryKeyBytes + key.length > Leaf.MAX_KEY_BYTES) {
             closeLeaf();
         }
-        writer.addKey(bench, bench.count(), key, newRevision);
+        writer.addKey(last, 0, key, newRevision);
         lastKey = key;
     }
 
+    private void closeKey() {
+        if (last.count() > 0) {
+            entries.add(last.entry(0));
+            entryKeyBytes += lastKey.length;
+            last = new Leaf(epoch);
+        }
+    }
+
     private void closeLeaf() {
-        if (bench.count() == 0) {
+        if (entries.isEmpty()) {
             return;
         }
+        Leaf leaf = Leaf.of(epoch, entries);
         if (!leaves.isEmpty()) {
-            bounds.add(bench.key(0));
+            bounds.add(((Leaf) leaves.getLast()).boundBefore(leaf));
         }
-        leaves.add(bench.part(0, bench.count()));
-        bench.clear();
+        leaves.add(leaf);
+        entries.clear();
+        entryKeyBytes = 0;
     }
 
     IndexNode finish() {
+        closeKey();
         closeLeaf();
         return leaves.isEmpty() ? new Leaf(epoch) : join(leaves, bounds);
     }

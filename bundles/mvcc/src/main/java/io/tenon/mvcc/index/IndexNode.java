@@ -5,6 +5,10 @@ package io.tenon.mvcc.index;
  * The sums describe the subtree.
  */
 abstract sealed class IndexNode permits Leaf, Branch {
+    /** As in every heap that bin/tenon chooses. */
+    static final int REFERENCE_BYTES = 4;
+    private static final int ARRAY_HEADER_BYTES = 16;
+
     /** The writer's epoch in which this node was made. */
     final long epoch;
     /** Keys whose newest revision is not a tombstone. */
@@ -13,6 +17,8 @@ abstract sealed class IndexNode permits Leaf, Branch {
     int stale;
     /** No revision in it is above this one. */
     long newest;
+    /** The heap that all its objects take. */
+    long heapBytes;
 
     IndexNode(long epoch) {
         this.epoch = epoch;
@@ -32,5 +38,11 @@ abstract sealed class IndexNode permits Leaf, Branch {
         live = other.live;
         stale = other.stale;
         newest = other.newest;
+        heapBytes = other.heapBytes;
+    }
+
+    /** The heap that an array with this content takes. */
+    static long arrayBytes(long contentBytes) {
+        return ARRAY_HEADER_BYTES + (contentBytes + Long.BYTES - 1 & -Long.BYTES);
     }
 }

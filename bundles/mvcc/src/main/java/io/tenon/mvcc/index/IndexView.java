@@ -44,7 +44,7 @@ public final class IndexView {
             return false;
         }
         into.set(revisionCursor);
-        into.key(leaf.block(), leaf.keyStart(i), leaf.keyLength(i));
+        into.key(leaf, i);
         return true;
     }
 
@@ -223,7 +223,7 @@ public final class IndexView {
             for (int i = leaf.ceiling(from); i < end; i++) {
                 if (seek(leaf, i, atRevision, revisionCursor)) {
                     found.set(revisionCursor);
-                    found.key(leaf.block(), leaf.keyStart(i), leaf.keyLength(i));
+                    found.key(leaf, i);
                     if (!visitor.key(found)) {
                         return false;
                     }

@@ -1,5 +1,6 @@
 package io.tenon.mvcc.index;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -41,6 +42,11 @@ public final class KeyIndex {
             frozen = true;
         }
         return current();
+    }
+
+    /** The heap that the index takes, without the nodes that only older views have. Takes constant time. */
+    public long heapBytes() {
+        return root.heapBytes;
     }
 
     /** Adds a put. {@code after} gets the resulting creation and version. Revisions of a key must ascend. */
@@ -124,7 +130,9 @@ public final class KeyIndex {
 
     private IndexNode changeBranch(Branch branch, byte[] key, NewRevision newRevision) {
         int i = branch.childOf(key);
+        branch.heapBytes -= branch.child(i).heapBytes;
         branch.replace(i, change(branch.child(i), key, newRevision));
+        branch.heapBytes += branch.child(i).heapBytes;
         writer.adjustSums(branch, newRevision.main());
         if (right == null) {
             return branch;
@@ -134,7 +142,7 @@ public final class KeyIndex {
         if (branch.count() <= Branch.MOST_CHILDREN) {
             return branch;
         }
-        int middle = i + 2 == branch.count() ? branch.count() - 1 : branch.count() / 2;
+        int middle = branch.count() / 2;
         right = branch.part(middle, branch.count());
         rightBound = branch.bound(middle - 1);
         return branch.part(0, middle);
@@ -145,17 +153,17 @@ public final class KeyIndex {
         if (i >= 0) {
             writer.addRevision(leaf, i, newRevision);
         } else {
-            i = -(i + 1);
-            writer.addKey(leaf, i, key, newRevision);
+            writer.addKey(leaf, -(i + 1), key, newRevision);
         }
         writer.adjustSums(leaf, newRevision.main());
-        if (!leaf.overflows()) {
+        if (i >= 0 || !leaf.overflows()) {
             return leaf;
         }
-        int place = leaf.splitPlace(i);
-        right = leaf.part(place, leaf.count());
-        rightBound = leaf.key(place);
-        return leaf.part(0, place);
+        // Also for ascending keys. If the new key got a leaf of its own, descending keys behind a full leaf would each get one.
+        List<Leaf> halves = leaf.halves();
+        right = halves.getLast();
+        rightBound = halves.getFirst().boundBefore(halves.getLast());
+        return halves.getFirst();
     }
 
     /** Receives the revisions that compaction forgets. */

@@ -1,15 +1,12 @@
 package io.tenon.mvcc.index;
 
-import java.util.Arrays;
-
 /**
  * One version of one key, as found. Mutable and used again and again, so that a lookup makes no garbage; it belongs to the thread that
  * made it. Its content is valid until the next lookup with it.
  */
 public final class KeyVersion {
-    private byte[] block = new byte[0];
-    private int keyStart;
-    private int keyLength;
+    private byte[] keyBlock = KeyBlock.EMPTY;
+    private int keyPlace;
     private long main;
     private long sub;
     private long created;
@@ -29,15 +26,14 @@ public final class KeyVersion {
         version = newVersion;
     }
 
-    void key(byte[] bytes, int start, int length) {
-        block = bytes;
-        keyStart = start;
-        keyLength = length;
+    void key(Leaf leaf, int place) {
+        keyBlock = leaf.keys();
+        keyPlace = place;
     }
 
     /** A copy of the key. */
     public byte[] key() {
-        return Arrays.copyOfRange(block, keyStart, keyStart + keyLength);
+        return KeyBlock.key(keyBlock, keyPlace);
     }
 
     /** Main revision of the put that made this version. */

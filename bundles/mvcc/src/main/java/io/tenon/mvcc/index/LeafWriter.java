@@ -50,19 +50,19 @@ final class LeafWriter {
     /** Writes the run with one more revision in front to the scratch block; returns its length. */
     private int prepend(Leaf leaf, int i, RevisionCursor.Revision next) {
         int from = revisionCursor.place();
-        int rest = leaf.end(i) - from;
+        int rest = leaf.runStart(i + 1) - from;
         int most = rest + RevisionCursor.HEAD_BYTES + RevisionCursor.OLDER_BYTES;
         if (scratch.length < most) {
             scratch = new byte[most * 2];
         }
         int at = RevisionCursor.writeHead(scratch, 0, next, revisionCursor.remaining() + 1);
         at = revisionCursor.writeAsOlder(scratch, at, next.main());
-        System.arraycopy(leaf.block(), from, scratch, at, rest);
+        System.arraycopy(leaf.runs(), from, scratch, at, rest);
         return at + rest;
     }
 
     private static void spill(Leaf leaf, int i) {
-        RevisionChunk chunk = leaf.chunk(i);
+        RevisionChunk chunk = RevisionChunk.of(leaf.run(i));
         leaf.history(i, leaf.hasHistory(i) ? leaf.history(i).with(chunk) : OlderRevisions.of(chunk));
     }
 

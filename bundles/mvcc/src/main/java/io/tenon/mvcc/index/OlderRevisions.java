@@ -10,6 +10,8 @@ import java.util.Arrays;
  */
 record OlderRevisions(RevisionChunk[] chunks) {
     static final int MOST_REVISIONS = 1024;
+    /** This record with its array, or a chunk with its reference. */
+    private static final int OBJECT_BYTES = 44;
 
     static OlderRevisions of(RevisionChunk chunk) {
         return new OlderRevisions(new RevisionChunk[] {chunk});
@@ -63,6 +65,14 @@ record OlderRevisions(RevisionChunk[] chunks) {
         RevisionChunk[] copy = chunks.clone();
         copy[0] = replacement;
         return new OlderRevisions(copy);
+    }
+
+    long heapBytes() {
+        long bytes = OBJECT_BYTES;
+        for (RevisionChunk chunk : chunks) {
+            bytes += OBJECT_BYTES + IndexNode.arrayBytes(chunk.run().length);
+        }
+        return bytes;
     }
 
     int count() {

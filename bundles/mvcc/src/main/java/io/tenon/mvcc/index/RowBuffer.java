@@ -5,11 +5,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Stored rows without their values, numbered as they came. They lie one behind the other in large blocks, so there is no object for any and little
+ * Stored rows without their values, numbered as they came. They lie one behind the other in blocks, so there is no object for any and little
  * is copied when there are more. One owner.
  */
 final class RowBuffer {
-    private static final int ROW_BITS = 16;
+    /** Blocks stay small, because the collector needs contiguous free regions for a large array. */
+    private static final int ROW_BITS = 11;
     private static final int ROWS_A_BLOCK = 1 << ROW_BITS;
     private static final int KEY_BYTES = 32;
     private static final int FIRST_ROWS = 1 << 8;

@@ -147,6 +147,9 @@ class KeyIndexTest {
                 if (random.nextInt(300) == 0) {
                     compact();
                 }
+                if (random.nextInt(20) == 0) {
+                    assertEquals(KeyIndex.unpark(index.park()).heapBytes(), index.heapBytes(), "counted anew, seed " + seed);
+                }
                 if (random.nextInt(1000) == 0) {
                     index = KeyIndex.unpark(index.park());
                 }
