@@ -85,6 +85,12 @@ spec:
           labels: {{ $warning }}
           annotations:
             summary: 'The store of {{ $pod }} uses more than 80% of its quota.'
+        - alert: TenonStateAlmostFull
+          expr: tenon_state_heap_bytes{ {{- $job -}} } / tenon_state_heap_limit_bytes > 0.8
+          for: 10m
+          labels: {{ $warning }}
+          annotations:
+            summary: 'The keys, leases and users of {{ $pod }} take more than 80% of their part of the heap.'
         - alert: TenonHeapAlmostFull
           expr: min_over_time(jvm_memory_used_bytes{ {{- $job -}} ,area="heap"}[15m]) / jvm_memory_max_bytes > 0.7
           labels: {{ $warning }}

@@ -80,6 +80,8 @@ tests:
       - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="default/tenon",pod="tenon-0",le="+Inf"}', values: 0+10x35}
       - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="default/tenon",pod="tenon-0"}', values: 81x35}
       - {series: 'etcd_server_quota_backend_bytes{job="default/tenon",pod="tenon-0"}', values: 100x35}
+      - {series: 'tenon_state_heap_bytes{job="default/tenon",pod="tenon-0"}', values: 81x35}
+      - {series: 'tenon_state_heap_limit_bytes{job="default/tenon",pod="tenon-0"}', values: 100x35}
       - {series: 'jvm_memory_used_bytes{job="default/tenon",pod="tenon-0",area="heap"}', values: 71x35}
       - {series: 'jvm_memory_max_bytes{job="default/tenon",pod="tenon-0",area="heap"}', values: 100x35}
       - {series: 'tenon_storage_check_age_seconds{job="default/tenon",pod="tenon-0"}', values: 90000x35}
@@ -93,6 +95,7 @@ tests:
           - {labels: '{alertname="TenonMembershipNeedsOperator",severity="critical"}', value: 1}
           - {labels: '{alertname="TenonSlowDisk",severity="warning"}', value: 1}
           - {labels: '{alertname="TenonStoreAlmostFull",severity="warning"}', value: 1}
+          - {labels: '{alertname="TenonStateAlmostFull",severity="warning"}', value: 1}
           - {labels: '{alertname="TenonHeapAlmostFull",severity="warning"}', value: 1}
           - {labels: '{alertname="TenonStoreNotChecked",severity="warning"}', value: 1}
           - {labels: '{alertname="TenonVersionHeldBack",severity="warning"}', value: 1}

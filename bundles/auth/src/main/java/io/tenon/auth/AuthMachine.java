@@ -18,6 +18,7 @@ import io.tenon.api.config.Compat;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.loop.ExpiryClock;
 import io.tenon.api.loop.LoopHost;
+import io.tenon.api.memory.StateTooLargeException;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
@@ -184,14 +185,28 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
     public void restore(EngineView view, Ports ports) {
         state.clear();
         tokens.clear();
+        long maxBytes = StateTooLargeException.maxLoadedBytes();
+        long[] droppedBytes = {0};
         for (Bucket bucket : List.of(Bucket.AUTH, Bucket.AUTH_USERS, Bucket.AUTH_ROLES)) {
             view.scanVerified(bucket, (key, value) -> {
                 state.load(new AuthState.Row(bucket, key, value));
+                if (state.heapBytes() > maxBytes) { // the other rows are only counted
+                    droppedBytes[0] += state.heapBytes();
+                    state.dropUsersAndRoles();
+                }
                 return true;
             });
         }
+        if (droppedBytes[0] > 0) {
+            throw new StateTooLargeException(droppedBytes[0] + state.heapBytes());
+        }
         begin(ports);
         tell();
+    }
+
+    @Override
+    public long heapBytes() {
+        return state.heapBytes();
     }
 
     private void begin(Ports ports) {

@@ -25,6 +25,10 @@ final class AuthState implements AuthData {
     private static final Comparator<ByteString> IN_BYTE_ORDER = ByteString.unsignedLexicographicalComparator();
     /** The revision of a store that was never changed. */
     private static final long FIRST_REVISION = 1;
+    /** The objects of a user or a role, with its places in this state and in the published view. */
+    private static final int ENTRY_BYTES = 256;
+    /** The objects of one role of a user, or of one permission of a role. */
+    private static final int GRANT_BYTES = 112;
 
     private final TreeMap<ByteString, User> users = new TreeMap<>(IN_BYTE_ORDER);
     private final TreeMap<ByteString, Role> roles = new TreeMap<>(IN_BYTE_ORDER);
@@ -32,30 +36,30 @@ final class AuthState implements AuthData {
     private final Map<ByteString, RangePermissions> access = new HashMap<>();
     private volatile boolean enabled;
     private volatile long revision = FIRST_REVISION;
+    private long heapBytes;
 
     /** A stored row. */
     record Row(Bucket bucket, byte[] key, byte[] value) {
     }
 
     void clear() {
+        dropUsersAndRoles();
+        enabled = false;
+        revision = FIRST_REVISION;
+    }
+
+    void dropUsersAndRoles() {
         users.clear();
         roles.clear();
         access.clear();
-        enabled = false;
-        revision = FIRST_REVISION;
+        heapBytes = 0;
     }
 
     void load(Row row) {
         switch (row.bucket) {
             case AUTH -> loadSetting(row);
-            case AUTH_USERS -> {
-                User user = AuthRow.readUser(row.key, row.value);
-                users.put(user.getName(), user);
-            }
-            case AUTH_ROLES -> {
-                Role role = AuthRow.readRole(row.key, row.value);
-                roles.put(role.getName(), role);
-            }
+            case AUTH_USERS -> put(AuthRow.readUser(row.key, row.value));
+            case AUTH_ROLES -> put(AuthRow.readRole(row.key, row.value));
             case ALARM, CLUSTER, KEY, LEASE, MEMBERS, MEMBERS_REMOVED, META, TENON, TENON_V2 ->
                     throw new IllegalStateException("row of bucket " + row.bucket);
         }
@@ -124,19 +128,34 @@ final class AuthState implements AuthData {
     }
 
     void put(User user) {
-        users.put(user.getName(), user);
+        heapBytes += bytesOf(user) - bytesOf(users.put(user.getName(), user));
     }
 
     void put(Role role) {
-        roles.put(role.getName(), role);
+        heapBytes += bytesOf(role) - bytesOf(roles.put(role.getName(), role));
     }
 
     void removeUser(ByteString name) {
-        users.remove(name);
+        heapBytes -= bytesOf(users.remove(name));
     }
 
     void removeRole(ByteString name) {
-        roles.remove(name);
+        heapBytes -= bytesOf(roles.remove(name));
+    }
+
+    /** The heap that users and roles take. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /** @param user null for none */
+    private static long bytesOf(User user) {
+        return user == null ? 0 : ENTRY_BYTES + user.getSerializedSize() + (long) GRANT_BYTES * user.getRolesCount();
+    }
+
+    /** @param role null for none */
+    private static long bytesOf(Role role) {
+        return role == null ? 0 : ENTRY_BYTES + role.getSerializedSize() + (long) GRANT_BYTES * role.getKeyPermissionCount();
     }
 
     /** In byte order. */

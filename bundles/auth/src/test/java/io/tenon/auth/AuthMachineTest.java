@@ -13,6 +13,8 @@ import io.tenon.spi.state.Handover;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.authpb.Permission;
+import io.tenon.wire.authpb.Role;
+import io.tenon.wire.authpb.User;
 import io.tenon.wire.authpb.UserAddOptions;
 import io.tenon.wire.etcdserverpb.AuthDisableRequest;
 import io.tenon.wire.etcdserverpb.AuthRoleAddRequest;
@@ -42,6 +44,19 @@ import org.junit.jupiter.api.Test;
 /** Storage of users and roles, and checks of permissions. */
 class AuthMachineTest {
     private final AuthNode node = AuthNode.enabled();
+
+    @Test
+    void usersAndRolesCountUntilTheyAreRemoved() {
+        AuthState state = new AuthState();
+        ByteString name = ByteString.copyFrom(new byte[10_000]);
+        state.put(User.newBuilder().setName(name).build());
+        state.put(User.newBuilder().setName(name).addRoles(name).build());
+        state.put(Role.newBuilder().setName(name).addKeyPermission(Permission.newBuilder().setKey(name)).build());
+        assertEquals(41_000, state.heapBytes(), 500);
+        state.removeUser(name);
+        state.removeRole(name);
+        assertEquals(0, state.heapBytes());
+    }
 
     @Test
     void rowsAreThoseOfEtcd() {

@@ -14,6 +14,10 @@ final class Attachments {
     static final int NONE = -1;
     private static final int FIRST_CAPACITY = 16;
     private static final int GOLDEN = 0x9E3779B9;
+    /** A place in the four columns and in the index. */
+    private static final int PLACE_BYTES = 24;
+    /** The two objects of a key, without its bytes. */
+    private static final int KEY_OBJECT_BYTES = 32;
 
     private ByteString[] keys = {};
     private int[] lease = {};
@@ -26,6 +30,11 @@ final class Attachments {
     private int firstFree;
     private int used;
     private int size;
+    private long keyBytes;
+
+    long heapBytes() {
+        return (long) keys.length * PLACE_BYTES + (long) size * KEY_OBJECT_BYTES + keyBytes;
+    }
 
     int size() {
         return size;
@@ -63,6 +72,7 @@ final class Attachments {
         first[leasePlace] = place + 1;
         counts[leasePlace]++;
         size++;
+        keyBytes += key.size();
     }
 
     /** Detaches a key from its lease, if it has one. */
@@ -86,6 +96,7 @@ final class Attachments {
         next[place] = firstFree;
         firstFree = place + 1;
         size--;
+        keyBytes -= key.size();
     }
 
     /** The keys of a lease in byte order. */

@@ -13,6 +13,7 @@ import io.tenon.api.loop.LoopHandle;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.loop.LoopRole;
 import io.tenon.api.loop.WorkerPool;
+import io.tenon.api.memory.StateTooLargeException;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
@@ -130,12 +131,26 @@ public final class LeaseMachine extends LeaseCalls implements StateMachine, Expi
     public void restore(EngineView view, Ports otherState) {
         lessor.clear();
         leaseRevoker.changed(nowNanos);
+        long count = view.count(Bucket.LEASE);
+        if (LeaseTable.heapBytesOf(count) > StateTooLargeException.maxLoadedBytes()) {
+            throw new StateTooLargeException(LeaseTable.neededBytesOf(count));
+        }
         view.scanVerified(Bucket.LEASE, (key, value) -> {
             Lease lease = LeaseRow.read(key, value);
             lessor.checkpoint(lessor.grant(lease.getID(), lease.getTTL(), 0), bounded(lease.getRemainingTTL(), lease.getTTL()));
             return true;
         });
         ports = Optional.of(otherState);
+    }
+
+    @Override
+    public long heapBytes() {
+        return lessor.table().heapBytes() + lessor.attachments().heapBytes();
+    }
+
+    @Override
+    public long reservedHeapBytes() {
+        return lessor.table().reservedHeapBytes();
     }
 
     private RequestHeader asRoot() {

@@ -13,6 +13,10 @@ final class LeaseTable {
     static final int NONE = -1;
     private static final int FIRST_CAPACITY = 16;
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
+    /** A place here, in the leader's queue of expiries, and in the attachments. */
+    private static final int PLACE_BYTES = 68;
+    /** A lease counts for a doubled table, and for the old one while it is copied. */
+    private static final int PLACES_PER_LEASE = 3;
 
     private long[] ids = new long[FIRST_CAPACITY];
     private long[] ttlSeconds = new long[FIRST_CAPACITY];
@@ -27,6 +31,25 @@ final class LeaseTable {
 
     int size() {
         return size;
+    }
+
+    /** The heap that a table of this many leases takes. */
+    static long heapBytesOf(long leases) {
+        return Long.highestOneBit(2 * Math.max(FIRST_CAPACITY, leases) - 1) * PLACE_BYTES;
+    }
+
+    /** The heap that this many leases take and reserve. */
+    static long neededBytesOf(long leases) {
+        return leases * PLACES_PER_LEASE * PLACE_BYTES;
+    }
+
+    /** The table never shrinks. */
+    long heapBytes() {
+        return heapBytesOf(ids.length);
+    }
+
+    long reservedHeapBytes() {
+        return Math.max(0, neededBytesOf(size) - heapBytes());
     }
 
     /** How many leases were ever removed. */

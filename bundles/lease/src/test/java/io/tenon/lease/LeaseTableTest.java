@@ -21,6 +21,31 @@ class LeaseTableTest {
     private static final int STEPS = 200_000;
 
     @Test
+    void attachedKeysCountUntilTheyAreDetached() {
+        Attachments attachments = new Attachments();
+        ByteString key = ByteString.copyFrom(new byte[10_000]);
+        attachments.attach(0, key);
+        assertEquals(10_000, attachments.heapBytes(), 500);
+        attachments.detach(key);
+        assertEquals(0, attachments.heapBytes(), 500);
+    }
+
+    @Test
+    void leasesReserveTheGrowthOfTheirTable() {
+        LeaseTable table = new LeaseTable();
+        for (int id = 1; id <= 1024; id++) {
+            table.add(id, 5);
+        }
+        long reserved = table.heapBytes() + table.reservedHeapBytes();
+        table.add(1025, 5);
+        assertTrue(table.heapBytes() < reserved);
+        for (int id = 1; id <= 1025; id++) {
+            table.remove(table.find(id));
+        }
+        assertEquals(0, table.reservedHeapBytes());
+    }
+
+    @Test
     void tableAgreesWithMap() {
         Random random = new Random(1);
         LeaseTable table = new LeaseTable();

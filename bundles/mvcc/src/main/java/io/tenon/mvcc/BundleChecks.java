@@ -29,7 +29,7 @@ final class BundleChecks<C> {
     private final List<Waiter> waiting = new ArrayList<>();
     /** The first tick since a check is awaited. */
     private OptionalLong awaitedSinceNanos = OptionalLong.empty();
-    /** False until the keyspace has published its first view. Calls arrive before that when mvcc itself is updated, and a check would count no keys. */
+    /** False while no view of the keyspace is published. Calls arrive then when mvcc is updated or restored, and a check would count no keys. */
     private volatile boolean hasKeys;
     private volatile Optional<List<Bound<C>>> all = Optional.of(List.of());
 
@@ -88,6 +88,11 @@ final class BundleChecks<C> {
             publish();
             retryIfComplete();
         }
+    }
+
+    void onViewWithdrawn() {
+        hasKeys = false;
+        publish();
     }
 
     private synchronized void publish() {

@@ -304,6 +304,10 @@ abstract class KeyValueService implements KeyValues {
             return true;
         }
         MvccView view = reads.newest();
+        if (deleteChecks.all().isEmpty()) { // the view may have been withdrawn meanwhile, and have no keys
+            onUpdate.run();
+            return false;
+        }
         return now.stream().allMatch(bound -> checkCalls.guarded(bound)
                 .admits(request, (key, rangeEnd) -> view.count(Span.of(key, rangeEnd), view.revision()), context, refuse));
     }

@@ -18,8 +18,10 @@ public final class Keyspace {
     public static final long NEVER_COMPACTED = -1;
     /** Only a restore that raises revisions can reach it. Watchers and readers use the revisions beyond it. */
     static final long LAST_REVISION = Long.MAX_VALUE - (1L << 32);
-    private final KeyIndex index;
-    private final RowSummaries summaries;
+    /** The most that the deletion of a key adds, as a rule: 16 bytes of summary, and as much in the index. */
+    static final int TOMBSTONE_BYTES = 32;
+    private KeyIndex index;
+    private RowSummaries summaries;
     /** Written by the apply loop alone; read by any thread, for a header. */
     private final AtomicLong revision = new AtomicLong(MvccView.FIRST_REVISION);
     private long compactRevision = MvccView.NEVER_COMPACTED;
@@ -41,6 +43,21 @@ public final class Keyspace {
 
     KeyIndex index() {
         return index;
+    }
+
+    long heapBytes() {
+        return index.heapBytes() + summaries.heapBytes();
+    }
+
+    /** The heap that the deletion of all keys would add. */
+    long tombstoneBytes() {
+        return index.current().size() * TOMBSTONE_BYTES;
+    }
+
+    /** Frees the memory for another keyspace. Afterwards only the revisions may be used. */
+    void discard() {
+        index = new KeyIndex();
+        summaries = new RowSummaries();
     }
 
     /** Thread-safe. */

@@ -12,6 +12,7 @@ import io.tenon.api.deploy.Replacements;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.loop.ExpiryClock;
 import io.tenon.api.loop.WorkerPool;
+import io.tenon.api.memory.StateTooLargeException;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
@@ -218,7 +219,11 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     @Override
     public void restore(EngineView view, Ports ports) {
         others = Optional.of(ports);
-        Restore.Result restored = Restore.from(view, ports.leases());
+        // The heap may be too small for the old index beside the new one.
+        deleteChecks.onViewWithdrawn();
+        reads.withdraw();
+        keyspace.discard();
+        Restore.Result restored = Restore.from(view, ports.leases(), ports.heapBytes(), StateTooLargeException.maxLoadedBytes());
         if (!restored.valuesRead()) {
             Restore.checkFirstValues(view);
         }
@@ -233,6 +238,11 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
             @Override
             public void row(Bucket bucket, byte[] key, byte[] value) {
                 rows.row(key, value);
+            }
+
+            @Override
+            public long heapBytes() {
+                return rows.heapBytes();
             }
 
             @Override
@@ -289,6 +299,16 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
             historyKeepers.note(txn.deletion(kind, request.getHeader().getUsername()));
         }
         return answer;
+    }
+
+    @Override
+    public long heapBytes() {
+        return keyspace.heapBytes();
+    }
+
+    @Override
+    public long reservedHeapBytes() {
+        return keyspace.tombstoneBytes();
     }
 
     @Override

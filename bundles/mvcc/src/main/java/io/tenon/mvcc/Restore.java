@@ -2,6 +2,7 @@ package io.tenon.mvcc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tenon.api.memory.StateTooLargeException;
 import io.tenon.mvcc.index.KeyIndex;
 import io.tenon.mvcc.index.RevisionRow;
 import io.tenon.mvcc.index.RowLoader;
@@ -16,16 +17,20 @@ import io.tenon.spi.storage.RowKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 
 /** Rebuilds the keyspace from rows, in one pass in the order of revisions. Used once. */
 final class Restore {
     static final byte[] SCHEDULED = "scheduledCompactRev".getBytes(StandardCharsets.US_ASCII);
     static final byte[] FINISHED = "finishedCompactRev".getBytes(StandardCharsets.US_ASCII);
     static final long MAX_CHECKED_BYTES = 8 << 20;
+    /** An entry of {@link #leaseOfKey}, beside the bytes of its key. */
+    private static final int LEASED_KEY_BYTES = 88;
     private final KeyIndex index = new KeyIndex();
     private final RowSummaries summaries = new RowSummaries();
     private final RowLoader loader = new RowLoader(index);
-    private final Map<ByteString, Long> leaseOfKey = new LinkedHashMap<>();
+    private final SequencedMap<ByteString, Long> leaseOfKey = new LinkedHashMap<>();
+    private long leasedBytes;
     private long newest = MvccView.FIRST_REVISION;
 
     /**
@@ -37,10 +42,63 @@ final class Restore {
     }
 
     static Result from(EngineView view, LeasePort leases) {
-        Restore restore = new Restore();
-        boolean valuesRead = ReadAheadScan.scanVerified(view, restore::row);
-        restore.complete();
-        return new Result(restore.finish(view, leases), valuesRead);
+        return from(view, leases, 0, Long.MAX_VALUE);
+    }
+
+    /**
+     * @param otherBytes the heap that the other state machines take
+     * @param maxBytes   the heap for all state machines
+     * @throws StateTooLargeException the keyspace does not fit
+     */
+    static Result from(EngineView view, LeasePort leases, long otherBytes, long maxBytes) {
+        Portions portions = new Portions(maxBytes, otherBytes);
+        boolean valuesRead = ReadAheadScan.scanVerified(view, portions::row);
+        return new Result(portions.only().finish(view, leases), valuesRead);
+    }
+
+    /** Gives up a keyspace that has filled the heap, and begins another one with the next row. The sum of all is the heap that the store needs. */
+    private static final class Portions {
+        private final long maxBytes;
+        private final long otherBytes;
+        private Restore current = new Restore();
+        private long droppedBytes;
+
+        Portions(long maxBytes, long otherBytes) {
+            this.maxBytes = maxBytes;
+            this.otherBytes = otherBytes;
+        }
+
+        void row(byte[] rowKey, byte[] value, long summary) {
+            current.row(rowKey, value, summary);
+            dropIfTooLarge();
+        }
+
+        private void dropIfTooLarge() {
+            if (otherBytes + current.heapBytes() > maxBytes) {
+                current.complete();
+                droppedBytes += current.neededBytes();
+                current = new Restore();
+            }
+        }
+
+        /** After the last row. @throws StateTooLargeException a portion was dropped */
+        Restore only() {
+            current.complete();
+            dropIfTooLarge();
+            if (droppedBytes > 0) {
+                throw new StateTooLargeException(otherBytes + droppedBytes + current.neededBytes());
+            }
+            return current;
+        }
+    }
+
+    /** The heap that the rows so far take, without the buffer of the loader. */
+    long heapBytes() {
+        return index.heapBytes() + summaries.heapBytes() + leasedBytes;
+    }
+
+    private long neededBytes() {
+        return heapBytes() + index.current().size() * Keyspace.TOMBSTONE_BYTES;
     }
 
     /**
@@ -117,19 +175,21 @@ final class Restore {
     }
 
     private void rememberLease(byte[] key, long lease) {
-        if (lease != 0) {
-            leaseOfKey.put(UnsafeByteOperations.unsafeWrap(key), lease);
-        } else if (!leaseOfKey.isEmpty()) {
-            leaseOfKey.remove(UnsafeByteOperations.unsafeWrap(key));
+        if (lease != 0 && leaseOfKey.put(UnsafeByteOperations.unsafeWrap(key), lease) == null) {
+            leasedBytes += LEASED_KEY_BYTES + key.length;
+        } else if (lease == 0 && !leaseOfKey.isEmpty() && leaseOfKey.remove(UnsafeByteOperations.unsafeWrap(key)) != null) {
+            leasedBytes -= LEASED_KEY_BYTES + key.length;
         }
     }
 
+    /** The map shrinks while the attachments grow. */
     private void attach(LeasePort leases) {
-        leaseOfKey.forEach((key, lease) -> {
+        while (!leaseOfKey.isEmpty()) {
+            Map.Entry<ByteString, Long> leased = leaseOfKey.pollFirstEntry();
             // A lease without a row was revoked by a log entry that this store has not applied yet; applying it deletes the keys.
-            if (leases.exists(lease)) {
-                leases.attach(lease, key);
+            if (leases.exists(leased.getValue())) {
+                leases.attach(leased.getValue(), leased.getKey());
             }
-        });
+        }
     }
 }

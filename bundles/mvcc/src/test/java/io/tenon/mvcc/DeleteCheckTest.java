@@ -1,6 +1,7 @@
 package io.tenon.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
@@ -75,6 +76,16 @@ class DeleteCheckTest {
         assertEquals(REFUSAL, node.txn(TxnRequest.newBuilder().addFailure(RequestOp.newBuilder().setRequestDeleteRange(ALL)).build()).refusal());
         assertEquals(3, keys());
         assertEquals(List.of(1L, 0L, 1L, 0L), counts);
+    }
+
+    @Test
+    void deleteWaitsWhileTheKeyspaceIsRestored() {
+        node.state.restore(view -> {
+            node.mvcc.restore(view, node.state.ports());
+            assertFalse(node.delete(ALL).done());
+            return view;
+        });
+        assertEquals(List.of(1L, 0L), counts);
     }
 
     @Test

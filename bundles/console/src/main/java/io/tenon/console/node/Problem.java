@@ -55,7 +55,7 @@ record Problem(Severity severity, String text, String command, String page) {
 
     private static Problem ofAlarm(String type, long revision) {
         return type.equals("NOSPACE")
-                ? new Problem(Severity.ERROR, "The storage quota is used up, so puts are refused. Free space, then disarm the alarm.",
+                ? new Problem(Severity.ERROR, "The storage quota is used up, or the heap is full, so puts are refused. Free space, then disarm the alarm.",
                         freeSpace(revision) + " && etcdctl alarm disarm", "storage")
                 : new Problem(Severity.ERROR, "The alarm " + type + " stops all writes. Replace the member that differs, then disarm the alarm.",
                         "etcdctl alarm disarm", "compare");

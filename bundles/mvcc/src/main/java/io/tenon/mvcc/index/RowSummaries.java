@@ -28,6 +28,7 @@ public final class RowSummaries {
     private int chunkCount;
     private int lastChunkRows;
     private int gaps;
+    private long heapBytes;
     /** False once a row could not be added. There are no summaries then, and readers read the rows. */
     private boolean complete = true;
 
@@ -51,6 +52,7 @@ public final class RowSummaries {
             complete = false;
             chunks = new long[0][];
             chunkCount = 0;
+            heapBytes = 0;
         }
         if (!complete) {
             return;
@@ -69,6 +71,7 @@ public final class RowSummaries {
             gaps++;
             chunks = chunks.clone();
             chunks[chunkCount - 1] = Arrays.copyOf(chunks[chunkCount - 1], cellOf(lastChunkRows));
+            countBytes();
         }
         if (chunkCount == chunks.length) {
             chunks = Arrays.copyOf(chunks, chunkCount + chunkCount / 2 + 1);
@@ -76,6 +79,7 @@ public final class RowSummaries {
         long[] chunk = new long[cellOf(CHUNK_ROWS)];
         chunk[0] = main;
         chunks[chunkCount++] = chunk;
+        heapBytes += bytesOf(chunk);
         lastChunkRows = 0;
         // The chunk before was not rewritten while it grew.
         if (chunkCount > 1 && hasGarbage(chunks[chunkCount - 2])) {
@@ -127,6 +131,7 @@ public final class RowSummaries {
         }
         chunks = packed.toArray(long[][]::new);
         chunkCount = chunks.length;
+        countBytes();
     }
 
     /** A new chunk with all rows of the first one, and those of the second one that are not removed. */
@@ -140,6 +145,19 @@ public final class RowSummaries {
             }
         }
         return Arrays.copyOf(chunk, cell);
+    }
+
+    /** The heap that the summaries take. Takes constant time. */
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    private void countBytes() {
+        heapBytes = Arrays.stream(chunks, 0, chunkCount).mapToLong(RowSummaries::bytesOf).sum();
+    }
+
+    private static long bytesOf(long[] chunk) {
+        return IndexNode.REFERENCE_BYTES + IndexNode.arrayBytes((long) Long.BYTES * chunk.length);
     }
 
     public SummaryView freeze() {
@@ -161,6 +179,7 @@ public final class RowSummaries {
         summaries.chunks = (long[][]) parked[0];
         summaries.chunkCount = summaries.chunks.length;
         summaries.lastChunkRows = (Integer) parked[1];
+        summaries.countBytes();
         return summaries;
     }
 }

@@ -86,6 +86,11 @@ public final class Reads {
         retryParked();
     }
 
+    /** Releases the index of the newest view. Reads are parked until the next view is published. Called on the apply loop. */
+    public void withdraw() {
+        newest = new MvccView(IndexView.empty(), NoRows.NO_ROWS, newest.revision(), newest.compactRevision());
+    }
+
     /**
      * Keeps rows readable for an answer that takes more than one read.
      *
@@ -280,7 +285,7 @@ public final class Reads {
         }
     }
 
-    /** Before anything was published. */
+    /** While nothing is published. */
     private enum NoRows implements Rows {
         NO_ROWS;
 

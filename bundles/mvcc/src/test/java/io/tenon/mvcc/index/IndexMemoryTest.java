@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The heap that keys take: as the index counts it, and as it is measured after a full collection. */
+@Tag("full")
 class IndexMemoryTest {
     private static final int KEY_BYTES = 100;
     private static final byte[] ALL = {};
@@ -66,7 +67,6 @@ class IndexMemoryTest {
     }
 
     @Test
-    @Tag("full")
     void countedBytesAreThoseOfTheHeap() {
         List<byte[]> keys = Order.RANDOM.keys(300_000);
         long before = usedBytes();
@@ -80,7 +80,6 @@ class IndexMemoryTest {
     }
 
     @Test
-    @Tag("full")
     void deletionOfAllKeysDoesNotCopyThem() {
         KeyIndex index = indexOf(Order.RANDOM.keys(300_000));
         IndexView ofReaders = index.freeze();

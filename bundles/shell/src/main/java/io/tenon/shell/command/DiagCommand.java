@@ -105,7 +105,8 @@ public final class DiagCommand extends Command {
         }
         plan.available().stream().filter(BundlePlan::restartChangesState).map(PlannedBundle::name).forEach(
                 name -> table.row(Cell.of(name.symbolicName()).reads(name.text()), Cell.none(), Cell.of("the bundle is uninstalled"), Cell.of(name.text())));
-        List<String> warnings = new ArrayList<>(choices.warnings());
+        List<String> warnings = new ArrayList<>(board.warnings());
+        warnings.addAll(choices.warnings());
         faults.forEach(recorder -> warnings.addAll(recorder.warnings()));
         CommandRegistry.of(bundles).all().forEach(command -> warnings.addAll(command.warnings()));
         Report report = new Report().table("missing", table, "nothing is missing").forPrograms("warnings", Cell.list(warnings));

@@ -14,4 +14,9 @@ public interface StatusBoard {
     default List<Lack> lacks() {
         return List.of();
     }
+
+    /** Conditions that need the operator soon, although nothing is missing. Each is one or more sentences. Thread-safe. */
+    default List<String> warnings() {
+        return List.of();
+    }
 }

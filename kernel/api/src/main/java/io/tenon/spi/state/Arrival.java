@@ -16,6 +16,9 @@ public interface Arrival {
      */
     void row(Bucket bucket, byte[] key, byte[] value);
 
+    /** The heap that the rows so far take. If the old state leaves no space for it, this object is discarded. Called on the receiving thread. */
+    long heapBytes();
+
     /**
      * The last row has come. Called on the receiving thread.
      *

@@ -8,6 +8,11 @@ public interface Ports {
         return true;
     }
 
+    /** The sum of {@link StateMachine#heapBytes} of the machines that are in place. */
+    default long heapBytes() {
+        return 0;
+    }
+
     KeyspacePort keyspace();
 
     LeasePort leases();

@@ -31,6 +31,8 @@ public interface StateMachine {
     /**
      * Rebuilds the state from the engine. The view is closed after the last machine was restored. Also called on a machine that has state,
      * when a snapshot of another member replaces the rows: it drops all of it except the replies that are still to be given.
+     *
+     * @throws io.tenon.api.memory.StateTooLargeException the state does not fit into the heap
      */
     void restore(EngineView view, Ports ports);
 
@@ -59,6 +61,16 @@ public interface StateMachine {
      * @throws io.tenon.api.RefusedException the request had no effect, on every member alike; any other exception halts the node
      */
     Object apply(ApplyContext context, RequestKind kind, InternalRaftRequest request);
+
+    /** The heap that the state takes. It counts against {@link io.tenon.api.memory.HeapBudget#STATE}. Called after each batch of entries, so it is cheap. */
+    default long heapBytes() {
+        return 0;
+    }
+
+    /** As {@link #heapBytes}, for the heap that the state may need at once in addition, such as that for the tombstones of all keys. */
+    default long reservedHeapBytes() {
+        return 0;
+    }
 
     /** After each batch of entries, and when the engine saved rows: make this state, over these rows, visible to readers. */
     default void publish(Rows rows) {

@@ -12,6 +12,7 @@ import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.consensus.Stall;
 import io.tenon.api.loop.LoopHost;
+import io.tenon.api.memory.StateTooLargeException;
 import io.tenon.runtime.member.apply.ConfChangeParser;
 import io.tenon.runtime.member.apply.StateMachines;
 import io.tenon.runtime.member.bootstrap.Bootstrap;
@@ -191,7 +192,7 @@ public final class Node {
         return store.createRestored(location, beginning, environment.databaseFiles().form().snapshotOfRestore(members.toList()), host);
     }
 
-    private void restore(List<StateMachine> machines, EngineSession session, StateMachines into) {
+    private void restore(List<StateMachine> machines, EngineSession session, StateMachines into) throws StartRefusedException {
         try (EngineView view = session.view()) {
             for (StateMachine machine : machines.stream().sorted(Comparator.comparingInt(StateMachine::order)).toList()) {
                 long startNanos = host.nowNanos();
@@ -200,6 +201,8 @@ public final class Node {
                 LOG.info("restored state machine={} applied-index={} took-ms={}", machine.id(), view.applied().index(),
                         (host.nowNanos() - startNanos) / 1_000_000);
             }
+        } catch (StateTooLargeException tooLarge) {
+            throw new StartRefusedException(tooLarge.getMessage());
         }
     }
 

@@ -21,6 +21,7 @@ public record NodeMetrics(StatusBoard status, Supplier<Optional<NodeParts>> node
         node.get().ifPresent(parts -> {
             proposals(sink, parts.pipeline());
             parts.applyLoop().report(sink);
+            parts.stateMemory().report(sink);
             parts.stalls().report(sink);
             parts.applyLoop().reads().report(sink);
             parts.storage().report(sink);

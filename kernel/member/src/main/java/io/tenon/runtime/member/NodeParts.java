@@ -13,6 +13,7 @@ import io.tenon.api.memory.HeapAccount;
 import io.tenon.api.memory.HeapBudget;
 import io.tenon.runtime.member.apply.ApplyLoop;
 import io.tenon.runtime.member.apply.StateMachines;
+import io.tenon.runtime.member.apply.StateMemory;
 import io.tenon.runtime.member.consensus.CurrentConsensus;
 import io.tenon.runtime.member.consensus.CurrentLog;
 import io.tenon.runtime.member.folder.DataDirectory;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +65,7 @@ public final class NodeParts {
     private final Path logFolder;
     private final EngineGenerations generations;
     private final StateMachines machines = new StateMachines();
+    private final StateMemory stateMemory = new StateMemory(HeapBudget.STATE.bytes());
     private final ResponseHeaders headers;
     private final StorageCoordinator storage;
     private final DamageRecorder damage;
@@ -97,28 +100,34 @@ public final class NodeParts {
         messageRouter = new MessageRouter(message -> snapshots().sender().send(message), (append, entry) -> snapshots().sender().sendInstead(append, entry),
                 member -> snapshots().inbox().unreachable(member), environment.peerAddresses()::admits);
         PeerCompatibility peers = new PeerCompatibility(identity.memberId(), environment.peerAddresses(), messageRouter::version);
-        // The rows count against the quota, not the space that the engine will reuse. A learner raises no alarm, which would stop the cluster.
-        QuotaGate quota = new QuotaGate(() -> config.storage().quotaBytes(), () -> storage.size().uncompressed().inUseBytes(),
-                () -> machines.alarms().active(AlarmType.NOSPACE) || !serves.getAsBoolean()
-                        || members().stream().noneMatch(member -> member.id() == identity.memberId() && !member.learner()), this::raiseNoSpaceAlarm);
+        // The rows count against the quota, not the space that the engine will reuse.
+        QuotaGate quota = gate(new QuotaGate.Quota(() -> config.storage().quotaBytes(), () -> storage.size().uncompressed().inUseBytes(), QuotaGate::cost),
+                "backend quota", () -> "compact and defragment, or raise the quota");
+        QuotaGate heapQuota = gate(new QuotaGate.Quota(stateMemory::limitBytes, stateMemory::usedBytes, QuotaGate::heapCost),
+                "the heap for keys, leases and users", stateMemory::remedy);
         pipeline = new ProposalPipeline(new RequestCodec(config.compat()), new RequestIds(identity.memberId(), environment.wallMillis().getAsLong()),
                 new ProposalPipeline.Bounds(config.limits().maxRequestBytes(), requestTimeoutNanos, ProposalPipeline.Bounds.MOST_WAITING,
                         HeapBudget.PROPOSALS.bytes(), SlowWarnings.of(config.flags()).apply()),
                 new ProposalPipeline.Environment(ProposalPipeline.ProposalCheck.unlessBehind(() -> applyLoop().entriesBehind(),
-                        (kind, request) -> peers.check(kind, request).or(() -> quota.check(kind, request))),
+                        (kind, request) -> peers.check(kind, request).or(() -> quota.check(kind, request)).or(() -> heapQuota.check(kind, request))),
                         new TimeoutCause(config.timing().election().toNanos(), this::consensusStatus, this::members, messageRouter::connectedForNanos),
                         host::nowNanos, () -> applyLoop().wake()));
         PeerAddresses peerAddresses = environment.peerAddresses();
         applyLoop = new ApplyLoop(machines, storage, pipeline, new ApplyLoop.Environment(session.applied(), requestTimeoutNanos, host, headers::of,
                 members -> peerAddresses.applied(members.members(), members.removed()), snapshot -> snapshots().install(snapshot)));
         applyLoop.onTick(_ -> quota.look());
+        // Between two ticks, long keys could fill much of a small heap.
+        applyLoop.onPublish(() -> {
+            stateMemory.update(machines.neededHeapBytes());
+            heapQuota.look();
+        });
         applyLoop.onTick(storage.changes()::tick);
         applyLoop.onTick(this::resizeChangeFeed);
         storage.attach(session);
         snapshots = new Snapshots(new Snapshots.Dependencies(host, log::release, storage, machines, applyLoop, messageRouter, pipeline.consensus(),
-                environment.databaseFiles(), generations, onFailure));
+                environment.databaseFiles(), generations, stateMemory, onFailure));
         stalls = new StallDetector(new StallDetector.Parts(host, applyLoop, storage, pipeline.consensus()), config.timing());
-        heapAccount = HeapAccount.open(() -> pipeline.waitingBytes() + storage.sealedBytes());
+        heapAccount = HeapAccount.open(() -> stateMemory.usedBytes() + pipeline.waitingBytes() + storage.sealedBytes());
     }
 
     /**
@@ -169,13 +178,20 @@ public final class NodeParts {
         return machines.membershipInPlace().map(MembershipPort::members).orElse(List.of());
     }
 
+    /** A learner raises no alarm, which would stop the cluster. */
+    private QuotaGate gate(QuotaGate.Quota quota, String name, Supplier<String> remedy) {
+        return new QuotaGate(quota, () -> machines.alarms().active(AlarmType.NOSPACE) || !serves.getAsBoolean()
+                || members().stream().noneMatch(member -> member.id() == identity.memberId() && !member.learner()),
+                onAnswer -> raiseNoSpaceAlarm(name, remedy, onAnswer));
+    }
+
     /** @param onAnswer run whether the alarm is raised or not */
-    private void raiseNoSpaceAlarm(Runnable onAnswer) {
+    private void raiseNoSpaceAlarm(String quotaName, Supplier<String> remedy, Runnable onAnswer) {
         AlarmRequest alarm = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setMemberID(identity.memberId())
                 .setAlarm(AlarmType.NOSPACE).build();
         pipeline.propose(InternalRaftRequest.newBuilder().setAlarm(alarm).build(), Reply.of(answer -> {
             onAnswer.run();
-            LOG.warn("message exceeded backend quota; raising alarm alarm=NOSPACE hint=\"compact and defragment, or raise the quota; then disarm\"");
+            LOG.warn("message exceeded {}; raising alarm alarm=NOSPACE hint=\"{}; then disarm\"", quotaName, remedy.get());
         }, refusal -> {
             onAnswer.run();
             LOG.error("alarm not raised alarm=NOSPACE error=\"{}\"", refusal.text());
@@ -205,6 +221,10 @@ public final class NodeParts {
 
     public StateMachines machines() {
         return machines;
+    }
+
+    public StateMemory stateMemory() {
+        return stateMemory;
     }
 
     public ResponseHeaders headers() {

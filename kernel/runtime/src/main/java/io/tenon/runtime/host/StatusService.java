@@ -62,6 +62,11 @@ final class StatusService implements StatusBoard {
         return lacks;
     }
 
+    @Override
+    public List<String> warnings() {
+        return parts().flatMap(parts -> parts.stateMemory().warning()).stream().toList();
+    }
+
     private NodeStatus.Running running(NodeState.Running now) {
         NodeParts parts = now.parts();
         EngineSize size = parts.storage().size();

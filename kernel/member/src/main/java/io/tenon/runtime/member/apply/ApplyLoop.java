@@ -105,6 +105,7 @@ public final class ApplyLoop implements Loop, CommitSink {
     private OptionalLong ledTerm = OptionalLong.empty();
     private volatile Optional<LoopHandle> handle = Optional.empty();
     private LongConsumer onTick = now -> { };
+    private Runnable onPublish = () -> { };
     private final Consumer<MembershipPort> onMembers;
     private final Consumer<Snapshot> onSnapshot;
 
@@ -153,6 +154,11 @@ public final class ApplyLoop implements Loop, CommitSink {
     /** Adds a callback that gets the time at every tick of an unpaused loop. Called before the loop is stepped. */
     public void onTick(LongConsumer tick) {
         onTick = onTick.andThen(tick);
+    }
+
+    /** Sets the callback that runs whenever readers get a new state. Called before the loop is stepped. */
+    public void onPublish(Runnable callback) {
+        onPublish = callback;
     }
 
     /** Place of the last applied entry. Thread-safe. */
@@ -548,6 +554,7 @@ public final class ApplyLoop implements Loop, CommitSink {
         machines.events().published(machines.keyspace().revision());
         shown = applied.index();
         machines.membershipInPlace().ifPresent(onMembers);
+        onPublish.run();
     }
 
     /** Answers all that wait; called once the loop has stopped. */

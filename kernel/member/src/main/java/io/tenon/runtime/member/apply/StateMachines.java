@@ -91,6 +91,20 @@ public final class StateMachines implements Ports {
         return inOrder.stream().map(StateMachine::id).toList().containsAll(before);
     }
 
+    @Override
+    public long heapBytes() {
+        return inOrder.stream().mapToLong(StateMachine::heapBytes).sum();
+    }
+
+    /** The heap that the machines take and reserve. */
+    public long neededHeapBytes() {
+        long bytes = 0;
+        for (StateMachine machine : inOrder) {
+            bytes += machine.heapBytes() + machine.reservedHeapBytes();
+        }
+        return bytes;
+    }
+
     /** True when none of them waits for time to pass. */
     boolean areAtRest() {
         for (StateMachine machine : inOrder) {

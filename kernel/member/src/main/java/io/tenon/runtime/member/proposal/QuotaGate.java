@@ -13,41 +13,49 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongBiFunction;
+import java.util.function.ToLongFunction;
 
 /**
- * Refuses requests that would grow the store beyond its quota, and raises the NOSPACE alarm. If the alarm could not be raised, or was
- * disarmed, the next request over the quota raises it again.
+ * Refuses requests that would grow the store, or the state in the heap, beyond its quota, and raises the NOSPACE alarm. If the alarm could not be raised, or
+ * was disarmed, the next request over the quota raises it again.
  */
 public final class QuotaGate implements ProposalPipeline.ProposalCheck {
     private static final long PUT_OVERHEAD_BYTES = 256;
     private static final long LEASE_BYTES = 64;
+    /** The heap for a new key, or for its attachment to a lease, beside the bytes of the key. */
+    private static final long KEY_HEAP_BYTES = 64;
 
-    private final LongSupplier quotaBytes;
-    private final LongSupplier storeBytes;
+    private final Quota quota;
     private final BooleanSupplier alarmActive;
     private final Consumer<Runnable> raiseAlarm;
     /** An alarm was proposed and not answered yet. */
     private final AtomicBoolean raising = new AtomicBoolean();
-    /** Size of the store at the last look. Owned by the apply loop. */
+    /** The used bytes at the last look. Owned by the apply loop. */
     private long seenBytes = Long.MAX_VALUE;
 
     /**
-     * @param quotaBytes  the quota now; called on any thread
-     * @param storeBytes  size of the store now; called on any thread
+     * The space that a gate guards. All parts are called on any thread.
+     *
+     * @param cost what a request may add, in bytes; 0 for one that is never refused
+     */
+    public record Quota(LongSupplier limitBytes, LongSupplier usedBytes, ToLongBiFunction<RequestKind, InternalRaftRequest> cost) {
+    }
+
+    /**
      * @param alarmActive whether the NOSPACE alarm is raised; called on any thread
      * @param raiseAlarm  proposes the NOSPACE alarm of this member, and runs its argument when that is answered
      */
-    public QuotaGate(LongSupplier quotaBytes, LongSupplier storeBytes, BooleanSupplier alarmActive, Consumer<Runnable> raiseAlarm) {
-        this.quotaBytes = quotaBytes;
-        this.storeBytes = storeBytes;
+    public QuotaGate(Quota quota, BooleanSupplier alarmActive, Consumer<Runnable> raiseAlarm) {
+        this.quota = quota;
         this.alarmActive = alarmActive;
         this.raiseAlarm = raiseAlarm;
     }
 
     @Override
     public Optional<Refusal> check(RequestKind kind, InternalRaftRequest request) {
-        long cost = cost(kind, request);
-        if (cost == 0 || storeBytes.getAsLong() + cost < quotaBytes.getAsLong()) {
+        long cost = quota.cost.applyAsLong(kind, request);
+        if (cost == 0 || quota.usedBytes.getAsLong() + cost < quota.limitBytes.getAsLong()) {
             return Optional.empty();
         }
         raise();
@@ -61,12 +69,12 @@ public final class QuotaGate implements ProposalPipeline.ProposalCheck {
     }
 
     /**
-     * Raises the alarm if entries accepted by other members have filled this store: they may have a larger quota. Not again before the store
-     * has grown further. Called on the apply loop, now and then.
+     * Raises the alarm if entries accepted by other members have filled the space: they may have a larger quota. Not again before the used
+     * bytes have grown further. Called on the apply loop, now and then.
      */
     public void look() {
-        long nowBytes = storeBytes.getAsLong();
-        if (nowBytes >= quotaBytes.getAsLong() && nowBytes > seenBytes) {
+        long nowBytes = quota.usedBytes.getAsLong();
+        if (nowBytes >= quota.limitBytes.getAsLong() && nowBytes > seenBytes) {
             raise();
         }
         seenBytes = nowBytes;
@@ -76,10 +84,26 @@ public final class QuotaGate implements ProposalPipeline.ProposalCheck {
     public static long cost(RequestKind kind, InternalRaftRequest request) {
         return switch (kind) {
             case PUT -> ofPut(request.getPut());
-            case TXN -> ofTxn(request.getTxn());
+            case TXN -> ofTxn(request.getTxn(), QuotaGate::ofPut);
             case LEASE_GRANT -> LEASE_BYTES;
             case RANGE, DELETE_RANGE, COMPACTION, LEASE_REVOKE, LEASE_CHECKPOINT, ALARM, AUTH, CLUSTER_VERSION_SET,
                     CLUSTER_MEMBER_ATTR_SET, DOWNGRADE_INFO_SET, V2 -> 0;
+        };
+    }
+
+    /**
+     * What a request may add to the state in the heap, in bytes; 0 for one that adds nothing. As in etcd, the alarm does not stop users and roles, so only
+     * the member that gets such a request refuses it.
+     */
+    public static long heapCost(RequestKind kind, InternalRaftRequest request) {
+        return switch (kind) {
+            case PUT -> ofKey(request.getPut());
+            case TXN -> ofTxn(request.getTxn(), QuotaGate::ofKey);
+            case LEASE_GRANT -> LEASE_BYTES;
+            case AUTH -> request.hasAuthUserAdd() || request.hasAuthUserGrantRole() || request.hasAuthRoleAdd() || request.hasAuthRoleGrantPermission()
+                    ? request.getSerializedSize() : 0;
+            case RANGE, DELETE_RANGE, COMPACTION, LEASE_REVOKE, LEASE_CHECKPOINT, ALARM, CLUSTER_VERSION_SET, CLUSTER_MEMBER_ATTR_SET, DOWNGRADE_INFO_SET,
+                    V2 -> 0;
         };
     }
 
@@ -87,14 +111,18 @@ public final class QuotaGate implements ProposalPipeline.ProposalCheck {
         return PUT_OVERHEAD_BYTES + put.getKey().size() + put.getValue().size();
     }
 
-    private static long ofTxn(TxnRequest txn) {
-        return Math.max(ofOps(txn.getSuccessList()), ofOps(txn.getFailureList()));
+    private static long ofKey(PutRequest put) {
+        return (KEY_HEAP_BYTES + put.getKey().size()) * (put.getLease() == 0 ? 1 : 2);
     }
 
-    private static long ofOps(List<RequestOp> ops) {
+    private static long ofTxn(TxnRequest txn, ToLongFunction<PutRequest> ofPut) {
+        return Math.max(ofOps(txn.getSuccessList(), ofPut), ofOps(txn.getFailureList(), ofPut));
+    }
+
+    private static long ofOps(List<RequestOp> ops, ToLongFunction<PutRequest> ofPut) {
         long sum = 0;
         for (RequestOp op : ops) {
-            sum += op.hasRequestPut() ? ofPut(op.getRequestPut()) : op.hasRequestTxn() ? ofTxn(op.getRequestTxn()) : 0;
+            sum += op.hasRequestPut() ? ofPut.applyAsLong(op.getRequestPut()) : op.hasRequestTxn() ? ofTxn(op.getRequestTxn(), ofPut) : 0;
         }
         return sum;
     }

@@ -9,16 +9,22 @@ import java.util.EnumMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * The new states that machines build from the rows of a snapshot while it is received. Filled by the receiving thread, then owned by the
  * apply loop.
+ *
+ * <p>The old state stays in use meanwhile. A new state that does not fit beside it is dropped, and its machine later reads the store.
  */
 final class MachineArrivals {
     private final IdentityHashMap<StateMachine, Arrival> ofMachine = new IdentityHashMap<>();
     private final Map<Bucket, Arrival> ofBucket = new EnumMap<>(Bucket.class);
+    private final LongSupplier freeBytes;
 
-    MachineArrivals(List<StateMachine> machines) {
+    /** @param freeBytes the heap that the old state leaves for a new one; called on the receiving thread */
+    MachineArrivals(List<StateMachine> machines, LongSupplier freeBytes) {
+        this.freeBytes = freeBytes;
         for (StateMachine machine : machines) {
             machine.arrival().ifPresent(arrival -> {
                 ofMachine.put(machine, arrival);
@@ -31,6 +37,10 @@ final class MachineArrivals {
         Arrival arrival = ofBucket.get(bucket);
         if (arrival != null) {
             arrival.row(bucket, key, value);
+            if (arrival.heapBytes() > freeBytes.getAsLong()) {
+                ofBucket.values().removeIf(arrival::equals);
+                ofMachine.values().removeIf(arrival::equals);
+            }
         }
     }
 

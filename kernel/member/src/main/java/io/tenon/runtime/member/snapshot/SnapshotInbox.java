@@ -144,7 +144,7 @@ final class SnapshotInbox implements PeerInbox {
         boolean whole = false;
         try {
             opened = Optional.of(parts.generations().begin());
-            MachineArrivals arrivals = new MachineArrivals(parts.machines().inPlace());
+            MachineArrivals arrivals = new MachineArrivals(parts.machines().inPlace(), parts.stateMemory()::freeBytes);
             ReceptionMeter meter = meter();
             new StoreImport(opened.get().session(), (bucket, key, value) -> {
                 meter.add((long) key.length + value.length);

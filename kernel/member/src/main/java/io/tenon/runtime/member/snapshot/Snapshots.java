@@ -6,6 +6,7 @@ import io.tenon.api.loop.LoopHost;
 import io.tenon.api.status.Lack;
 import io.tenon.runtime.member.apply.ApplyLoop;
 import io.tenon.runtime.member.apply.StateMachines;
+import io.tenon.runtime.member.apply.StateMemory;
 import io.tenon.runtime.member.consensus.CurrentConsensus;
 import io.tenon.runtime.member.peer.MessageRouter;
 import io.tenon.runtime.member.storage.EngineGenerations;
@@ -52,7 +53,7 @@ public final class Snapshots {
      */
     public record Dependencies(LoopHost host, LongConsumer releaseLog, StorageCoordinator storage, StateMachines machines, ApplyLoop applyLoop,
                                MessageRouter messageRouter, CurrentConsensus consensus, EtcdDatabaseFiles databaseFiles,
-                               EngineGenerations generations, Consumer<String> onFailure) {
+                               EngineGenerations generations, StateMemory stateMemory, Consumer<String> onFailure) {
     }
 
     public Snapshots(Dependencies parts) {

@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.spi.state.RequestKind;
+import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
+import io.tenon.wire.etcdserverpb.AuthUserDeleteRequest;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
+import io.tenon.wire.etcdserverpb.RequestOp;
+import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +23,7 @@ class QuotaGateTest {
     private final List<Runnable> alarms = new ArrayList<>();
     private long storeBytes;
     private boolean active;
-    private final QuotaGate gate = new QuotaGate(() -> 1000, () -> storeBytes, () -> active, alarms::add);
+    private final QuotaGate gate = new QuotaGate(new QuotaGate.Quota(() -> 1000, () -> storeBytes, QuotaGate::cost), () -> active, alarms::add);
 
     @Test
     void putBeyondQuotaIsRefused() {
@@ -61,6 +65,25 @@ class QuotaGateTest {
         gate.look();
         storeBytes = 999;
         gate.look();
+        assertEquals(1, alarms.size());
+    }
+
+    @Test
+    void heapCostCountsKeysAndNotValues() {
+        PutRequest.Builder put = PutRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1000])).setValue(ByteString.copyFrom(new byte[50_000]));
+        assertEquals(1064, QuotaGate.heapCost(RequestKind.PUT, InternalRaftRequest.newBuilder().setPut(put).build()));
+        TxnRequest.Builder leased = TxnRequest.newBuilder().addFailure(RequestOp.newBuilder().setRequestPut(put.setLease(7)));
+        TxnRequest.Builder nested = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(leased));
+        assertEquals(2128, QuotaGate.heapCost(RequestKind.TXN, InternalRaftRequest.newBuilder().setTxn(nested).build()));
+    }
+
+    @Test
+    void fullHeapRefusesNewUsersButNotTheirRemoval() {
+        QuotaGate heap = new QuotaGate(new QuotaGate.Quota(() -> 1000, () -> 1000, QuotaGate::heapCost), () -> false, alarms::add);
+        assertEquals(Optional.empty(), heap.check(RequestKind.AUTH,
+                InternalRaftRequest.newBuilder().setAuthUserDelete(AuthUserDeleteRequest.newBuilder().setName("bob")).build()));
+        assertEquals(Optional.of(Refusals.NO_SPACE), heap.check(RequestKind.AUTH,
+                InternalRaftRequest.newBuilder().setAuthUserAdd(AuthUserAddRequest.newBuilder().setName("bob")).build()));
         assertEquals(1, alarms.size());
     }
 

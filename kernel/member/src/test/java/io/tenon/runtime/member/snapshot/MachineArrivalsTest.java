@@ -21,6 +21,7 @@ class MachineArrivalsTest {
     private final StateMachines machines = new StateMachines();
     private final StateMachine keys = new Machine("keys", Bucket.KEY, true);
     private final StateMachine leases = new Machine("leases", Bucket.LEASE, false);
+    private long freeBytes = 100;
 
     /** Records its calls. */
     private final class Machine extends TestMachine {
@@ -55,6 +56,11 @@ class MachineArrivalsTest {
             }
 
             @Override
+            public long heapBytes() {
+                return 100;
+            }
+
+            @Override
             public void complete() {
                 happened.add(id() + " has seen all");
             }
@@ -67,7 +73,7 @@ class MachineArrivalsTest {
     }
 
     private void arrive() {
-        MachineArrivals arrivals = new MachineArrivals(machines.inPlace());
+        MachineArrivals arrivals = new MachineArrivals(machines.inPlace(), () -> freeBytes);
         arrivals.row(Bucket.KEY, new byte[] {1}, new byte[0]);
         arrivals.row(Bucket.LEASE, new byte[] {2}, new byte[0]);
         arrivals.complete();
@@ -82,6 +88,15 @@ class MachineArrivalsTest {
         machines.add(leases);
         arrive();
         assertEquals(List.of("keys sees KEY 1", "keys has seen all", "keys has its rows", "leases reads the store"), happened);
+    }
+
+    @Test
+    void stateThatDoesNotFitBesideTheOldOneIsReadLater() {
+        machines.add(keys);
+        machines.add(leases);
+        freeBytes = 99;
+        arrive();
+        assertEquals(List.of("keys sees KEY 1", "keys reads the store", "leases reads the store"), happened);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.runtime.member.apply.ApplyLoop;
 import io.tenon.runtime.member.apply.StateMachines;
+import io.tenon.runtime.member.apply.StateMemory;
 import io.tenon.runtime.member.peer.MessageRouter;
 import io.tenon.runtime.member.proposal.ProposalPipeline;
 import io.tenon.runtime.member.proposal.TestPipeline;
@@ -44,7 +45,7 @@ class SnapshotInboxTest {
             new ApplyLoop.Environment(LogMark.ZERO, 1, host, revision -> ResponseHeader.getDefaultInstance(), members -> { }, snapshot -> { }));
     private final SnapshotInbox inbox = new SnapshotInbox(new Snapshots.Dependencies(host, _ -> { }, storage, new StateMachines(), applyLoop,
             new MessageRouter(snapshot -> { }, (append, entry) -> { }, member -> { }, member -> member != STRANGER), pipeline.consensus(),
-            EtcdDatabaseFiles.none(), new EngineGenerations(fake(EngineDirectory.class), new EngineOptions(0, true)), reason -> { }));
+            EtcdDatabaseFiles.none(), new EngineGenerations(fake(EngineDirectory.class), new EngineOptions(0, true)), new StateMemory(1 << 20), reason -> { }));
 
     @BeforeEach
     void start() {

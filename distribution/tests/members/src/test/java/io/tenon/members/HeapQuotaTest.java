@@ -1,0 +1,147 @@
+package io.tenon.members;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.Refusals;
+import io.tenon.spi.state.ApplyContext;
+import io.tenon.spi.state.Ports;
+import io.tenon.spi.state.RequestKind;
+import io.tenon.spi.state.StateMachine;
+import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.EngineView;
+import io.tenon.storage.memory.MemoryEngine;
+import io.tenon.testkit.state.RecordedReply;
+import io.tenon.wire.etcdserverpb.AlarmMember;
+import io.tenon.wire.etcdserverpb.AlarmRequest;
+import io.tenon.wire.etcdserverpb.AlarmType;
+import io.tenon.wire.etcdserverpb.CompactionRequest;
+import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
+import io.tenon.wire.etcdserverpb.InternalRaftRequest;
+import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One follower has little heap left for state, and the writes go through the leader (ADR 100). */
+class HeapQuotaTest {
+    private static final long FREE_BYTES = 100_000;
+    private static final int KEY_BYTES = 10_000;
+
+    @TempDir
+    Path folder;
+
+    private ManualCluster cluster;
+    private InProcessMember small;
+    private int keys;
+
+    /** Takes the heap that a member with a smaller one would not have. */
+    private record Ballast(String id, int order, Set<RequestKind> kinds, Set<Bucket> buckets, long heapBytes) implements StateMachine {
+        @Override
+        public void restore(EngineView view, Ports ports) {
+            // It has no rows.
+        }
+
+        @Override
+        public Object apply(ApplyContext context, RequestKind kind, InternalRaftRequest request) {
+            throw new AssertionError(kind);
+        }
+    }
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = new ManualCluster(folder, new MemoryEngine());
+        cluster.fill("first", 1);
+        cluster.converge();
+        small = cluster.member(cluster.leader().name.equals("c") ? "b" : "c");
+        assertEquals(Optional.empty(), small.parts.stateMemory().warning());
+        small.parts.machines().add(new Ballast("ballast", 99, Set.of(), Set.of(), small.parts.stateMemory().freeBytes() - FREE_BYTES));
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.stop();
+    }
+
+    private RecordedReply<Object> settled(RecordedReply<Object> reply) {
+        cluster.until("the answer", reply::done);
+        cluster.rest(Duration.ofMillis(300));
+        return reply;
+    }
+
+    private RecordedReply<Object> put(InProcessMember through) {
+        return settled(through.put("long" + keys++ + "k".repeat(KEY_BYTES), "v"));
+    }
+
+    private void apply(InternalRaftRequest.Builder request) {
+        settled(cluster.leader().propose(request.build())).answer();
+    }
+
+    private void fillUntilAlarm() {
+        while (alarms().isEmpty() && keys < 2 * FREE_BYTES / KEY_BYTES) {
+            put(cluster.leader()).answer();
+        }
+        assertEquals(List.of(small.id()), alarms());
+    }
+
+    private List<Long> alarms() {
+        return cluster.leader().cluster.alarms().stream().filter(alarm -> alarm.getAlarm() == AlarmType.NOSPACE).map(AlarmMember::getMemberID).toList();
+    }
+
+    private void disarm() {
+        apply(InternalRaftRequest.newBuilder()
+                .setAlarm(AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.DEACTIVATE).setAlarm(AlarmType.NOSPACE).setMemberID(small.id())));
+    }
+
+    @Test
+    void writesThroughAnotherMemberRaiseTheAlarm() {
+        fillUntilAlarm();
+        assertEquals(Refusals.NO_SPACE, put(cluster.leader()).refusal());
+        assertTrue(small.parts.stateMemory().warning().orElseThrow().contains("TENON_HEAP="));
+        cluster.converge();
+    }
+
+    @Test
+    void disarmedAlarmReturnsWithTheNextWrite() {
+        fillUntilAlarm();
+        disarm();
+        assertEquals(List.of(), alarms());
+        put(cluster.leader()).answer();
+        assertEquals(List.of(small.id()), alarms());
+        disarm();
+        assertEquals(Refusals.NO_SPACE, put(small).refusal());
+        assertEquals(List.of(small.id()), alarms());
+    }
+
+    @Test
+    void deletionAndCompactionEndTheCondition() {
+        fillUntilAlarm();
+        long fullBytes = small.parts.stateMemory().usedBytes();
+        apply(InternalRaftRequest.newBuilder()
+                .setDeleteRange(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("long")).setRangeEnd(ByteString.copyFromUtf8("m"))));
+        assertTrue(small.parts.stateMemory().usedBytes() <= fullBytes, "the tombstones were reserved");
+        apply(InternalRaftRequest.newBuilder()
+                .setDeleteRange(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("first0"))));
+        apply(InternalRaftRequest.newBuilder().setCompaction(CompactionRequest.newBuilder().setRevision(small.parts.machines().keyspace().revision())));
+        cluster.rest(Duration.ofSeconds(2));
+        disarm();
+        put(small).answer();
+        assertEquals(List.of(), alarms());
+    }
+
+    @Test
+    void leasesCount() {
+        long before = small.parts.stateMemory().usedBytes();
+        for (int id = 1; id <= 20; id++) {
+            apply(InternalRaftRequest.newBuilder().setLeaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(1_000)));
+        }
+        assertTrue(small.parts.stateMemory().usedBytes() >= before + 20 * 100);
+    }
+}
