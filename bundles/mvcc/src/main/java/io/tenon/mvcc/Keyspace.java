@@ -19,7 +19,9 @@ public final class Keyspace {
     /** Only a restore that raises revisions can reach it. Watchers and readers use the revisions beyond it. */
     static final long LAST_REVISION = Long.MAX_VALUE - (1L << 32);
     /** The most that the deletion of a key adds, as a rule: 16 bytes of summary, and as much in the index. */
-    static final int TOMBSTONE_BYTES = 32;
+    private static final int TOMBSTONE_BYTES = 32;
+    /** A key is long if it takes more than this in the index. */
+    private static final int LONG_KEY_BYTES = 140;
     private KeyIndex index;
     private RowSummaries summaries;
     /** Written by the apply loop alone; read by any thread, for a header. */
@@ -49,9 +51,12 @@ public final class Keyspace {
         return index.heapBytes() + summaries.heapBytes();
     }
 
-    /** The heap that the deletion of all keys would add. */
-    long tombstoneBytes() {
-        return index.current().size() * TOMBSTONE_BYTES;
+    /**
+     * The heap that the deletion of all keys would add, and a quarter of the bytes that make keys long. A write of a long key also has longer copies: its
+     * request, its rows and its leaf. So with keys of any length, a full state leaves about half of the heap free.
+     */
+    long reservedHeapBytes() {
+        return index.current().size() * TOMBSTONE_BYTES + Math.max(0, index.heapBytes() - index.keyCount() * LONG_KEY_BYTES) / 4;
     }
 
     /** Frees the memory for another keyspace. Afterwards only the revisions may be used. */

@@ -308,7 +308,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
 
     @Override
     public long reservedHeapBytes() {
-        return keyspace.tombstoneBytes();
+        return keyspace.reservedHeapBytes();
     }
 
     @Override

@@ -98,7 +98,7 @@ final class Restore {
     }
 
     private long neededBytes() {
-        return heapBytes() + index.current().size() * Keyspace.TOMBSTONE_BYTES;
+        return heapBytes() + new Keyspace(index, summaries).reservedHeapBytes();
     }
 
     /**

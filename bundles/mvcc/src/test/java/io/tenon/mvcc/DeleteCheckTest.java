@@ -80,6 +80,7 @@ class DeleteCheckTest {
 
     @Test
     void deleteWaitsWhileTheKeyspaceIsRestored() {
+        node.successor.set(node.mvcc);
         node.state.restore(view -> {
             node.mvcc.restore(view, node.state.ports());
             assertFalse(node.delete(ALL).done());

@@ -22,7 +22,7 @@ class RestoreLimitTest {
 
     private final MvccNode node = MvccNode.start();
 
-    /** The keys take a little more than 3 MiB. */
+    /** The keys take a little more than 3 MiB, and reserve a quarter of that. */
     @BeforeEach
     void fill() {
         for (int key = 0; key < KEYS; key++) {

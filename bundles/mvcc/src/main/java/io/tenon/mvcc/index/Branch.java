@@ -148,11 +148,13 @@ final class Branch extends IndexNode {
     }
 
     void sumUp() {
+        keyCount = 0;
         live = 0;
         stale = 0;
         newest = 0;
         heapBytes = OBJECT_BYTES;
         for (int i = 0; i < count; i++) {
+            keyCount += children[i].keyCount;
             live += children[i].live;
             stale += children[i].stale;
             newest = Math.max(newest, children[i].newest);

@@ -11,6 +11,8 @@ abstract sealed class IndexNode permits Leaf, Branch {
 
     /** The writer's epoch in which this node was made. */
     final long epoch;
+    /** All keys, deleted ones included. */
+    int keyCount;
     /** Keys whose newest revision is not a tombstone. */
     int live;
     /** Keys that compaction may find something of: more than one revision, or a tombstone. */
@@ -35,6 +37,7 @@ abstract sealed class IndexNode permits Leaf, Branch {
     }
 
     void copySums(IndexNode other) {
+        keyCount = other.keyCount;
         live = other.live;
         stale = other.stale;
         newest = other.newest;

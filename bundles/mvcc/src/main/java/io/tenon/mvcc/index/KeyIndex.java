@@ -49,6 +49,11 @@ public final class KeyIndex {
         return root.heapBytes;
     }
 
+    /** The number of keys, with the deleted ones that are not compacted yet. */
+    public long keyCount() {
+        return root.keyCount;
+    }
+
     /** Adds a put. {@code after} gets the resulting creation and version. Revisions of a key must ascend. */
     public void put(byte[] key, long main, long sub, KeyVersion after) {
         change(key, new NewRevision(main, sub, NewRevision.DERIVED, 0, after));

@@ -238,6 +238,7 @@ final class Leaf extends IndexNode {
     }
 
     void sumUp() {
+        keyCount = count();
         live = 0;
         stale = 0;
         newest = 0;

@@ -9,11 +9,13 @@ final class LeafWriter {
 
     private final RevisionCursor revisionCursor = new RevisionCursor();
     private byte[] scratch = new byte[256];
+    private int keyChange;
     private int liveChange;
     private int staleChange;
 
     /** After a change below it, or in it. */
     void adjustSums(IndexNode node, long main) {
+        node.keyCount += keyChange;
         node.live += liveChange;
         node.stale += staleChange;
         node.newest = Math.max(node.newest, main);
@@ -26,6 +28,7 @@ final class LeafWriter {
                 : newRevision.derived() ? new RevisionCursor.Revision(newRevision.main(), newRevision.sub(), newRevision.main(), 1, false)
                 : new RevisionCursor.Revision(newRevision.main(), newRevision.sub(), newRevision.created(), newRevision.version(), false);
         leaf.insert(i, key, scratch, RevisionCursor.writeHead(scratch, 0, first, 0));
+        keyChange = 1;
         liveChange = first.tombstone() ? 0 : 1;
         staleChange = first.tombstone() ? 1 : 0;
         newRevision.after().set(first.main(), first.sub(), first.created(), first.version());
@@ -36,6 +39,7 @@ final class LeafWriter {
         leaf.open(i, revisionCursor);
         RevisionCursor.Revision next = following(leaf, i, newRevision);
         boolean wasLive = !revisionCursor.tombstone();
+        keyChange = 0;
         staleChange = Leaf.isStale(revisionCursor, leaf.hasHistory(i)) ? 0 : 1;
         liveChange = (next.tombstone() ? 0 : 1) - (wasLive ? 1 : 0);
         if (revisionCursor.remaining() >= MOST_INLINE) {

@@ -149,6 +149,7 @@ class KeyIndexTest {
                 }
                 if (random.nextInt(20) == 0) {
                     assertEquals(KeyIndex.unpark(index.park()).heapBytes(), index.heapBytes(), "counted anew, seed " + seed);
+                    assertEquals(slow.allKeys().size(), index.keyCount(), "seed " + seed);
                 }
                 if (random.nextInt(1000) == 0) {
                     index = KeyIndex.unpark(index.park());

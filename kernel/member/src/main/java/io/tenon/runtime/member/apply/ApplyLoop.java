@@ -53,6 +53,8 @@ public final class ApplyLoop implements Loop, CommitSink {
     private static final int MOST_REFUSABLE_TASKS = 16_384;
     private static final int TASKS_A_STEP = 8_192;
     private static final int ENTRIES_A_STEP = 4_096;
+    /** Until a batch is published, readers keep the old copy of each leaf of the index that has got a key, which is many times the size of that key. */
+    private static final int MAX_STEP_BYTES = 256 << 10;
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /** Interval of ticks once nothing has happened for as long and no request waits. */
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -483,8 +485,9 @@ public final class ApplyLoop implements Loop, CommitSink {
 
     private int applyCommitted() {
         int count = 0;
+        long endBytes = appliedBytes + MAX_STEP_BYTES;
         // Without an engine an entry could not read the rows it asks for.
-        while (count < ENTRIES_A_STEP && !held && storage.attached() && storage.hasRoom() && !applier.awaitsConfState()) {
+        while (count < ENTRIES_A_STEP && appliedBytes < endBytes && !held && storage.attached() && storage.hasRoom() && !applier.awaitsConfState()) {
             if (next == current.size()) {
                 if (committed.drain(open, 1) == 0) {
                     break;
