@@ -2,10 +2,12 @@ package io.tenon.api.memory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.ref.Reference;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -46,10 +48,9 @@ class HeapBudgetTest {
     @Test
     void accountWithoutUserCountsNoMore() {
         long bytes = HeapAccount.poolBytes();
-        HeapAccount account = HeapAccount.open(() -> bytes);
+        List<HeapAccount> user = new ArrayList<>(List.of(HeapAccount.open(() -> bytes)));
         assertTrue(HeapAccount.totalBytes() >= bytes);
-        Reference.reachabilityFence(account);
-        account = null;
+        assertNotNull(user.removeFirst());
         System.gc();
         assertTrue(HeapAccount.totalBytes() < bytes);
     }

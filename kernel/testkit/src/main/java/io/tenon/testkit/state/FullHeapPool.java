@@ -16,7 +16,10 @@ public final class FullHeapPool implements AutoCloseable {
 
     @Override
     public void close() {
-        usedBytes.set(0);
-        Reference.reachabilityFence(account);
+        try {
+            usedBytes.set(0);
+        } finally {
+            Reference.reachabilityFence(account);
+        }
     }
 }
