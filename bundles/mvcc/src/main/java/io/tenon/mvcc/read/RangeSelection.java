@@ -150,7 +150,7 @@ public record RangeSelection(RevisionList rows, boolean more, long count) {
                 capacity = Math.min(2L * limit, rows.size() + 1 + source.count() - seen);
                 long revision = source.view.revision();
                 // The sorted list is a second one, and dropping rows copies their numbers. Revisions of more than 31 bits may be sorted as objects.
-                long rowBytes = SORT_BYTES + (capacity == 2L * limit ? Long.BYTES : 0) + (revision > Integer.MAX_VALUE ? BOXED_SORT_BYTES : 0);
+                int rowBytes = SORT_BYTES + (capacity == 2L * limit ? Long.BYTES : 0) + (revision > Integer.MAX_VALUE ? BOXED_SORT_BYTES : 0);
                 memory.reserve(RevisionList.maxHeapBytes(capacity + Math.min(capacity, limit), revision) + capacity * rowBytes);
                 numbers = Arrays.copyOf(numbers, Math.toIntExact(capacity));
             }

@@ -97,7 +97,7 @@ class AnswerBudgetTest {
 
     @Test
     void listsLeaveTheMemoryOfPiecesFree() {
-        budget.lists().tryTake(100, NEVER_ASKED_BACK).orElseThrow();
+        assertTrue(budget.lists().tryTake(100, NEVER_ASKED_BACK).isPresent());
         assertTrue(take(100, NEVER_ASKED_BACK).done());
     }
 
@@ -111,7 +111,7 @@ class AnswerBudgetTest {
 
     @Test
     void waitingListGetsTooManyRequests() {
-        budget.lists().tryTake(100, () -> { }).orElseThrow();
+        assertTrue(budget.lists().tryTake(100, () -> { }).isPresent());
         RecordedReply<Share> list = new RecordedReply<>();
         budget.lists().take(1, NEVER_ASKED_BACK, list);
         pass(AnswerBudget.LONGEST_WAIT);
