@@ -247,6 +247,10 @@ public final class MvccBench {
         }
 
         @Override
+        public void changedMany(long revision, ByteString lowestKey, ByteString highestKey) {
+        }
+
+        @Override
         public void published(long revision) {
         }
 

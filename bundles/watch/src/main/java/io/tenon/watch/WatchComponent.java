@@ -1,5 +1,6 @@
 package io.tenon.watch;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
@@ -68,6 +69,11 @@ public final class WatchComponent implements WatchEngine, EventPort, MetricSourc
     @Override
     public void changed(long revision, List<Change> changes) {
         log.append(revision, changes);
+    }
+
+    @Override
+    public void changedMany(long revision, ByteString lowestKey, ByteString highestKey) {
+        // The log lacks this revision, so watchers read it from history.
     }
 
     @Override

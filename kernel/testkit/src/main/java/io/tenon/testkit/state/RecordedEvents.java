@@ -1,5 +1,6 @@
 package io.tenon.testkit.state;
 
+import com.google.protobuf.ByteString;
 import io.tenon.spi.state.Change;
 import io.tenon.spi.state.EventPort;
 import java.util.ArrayList;
@@ -8,10 +9,20 @@ import java.util.List;
 /** Records events, and checks that revisions ascend and are published only after they changed something. */
 public final class RecordedEvents implements EventPort {
     private final List<Revision> revisions = new ArrayList<>();
+    private final List<LargeRevision> largeRevisions = new ArrayList<>();
+    private long newest;
     private long published;
 
     /** One call of {@link #changed}. */
     public record Revision(long revision, List<Change> changes) {
+    }
+
+    /** One call of {@link #changedMany}. */
+    public record LargeRevision(long revision, ByteString lowestKey, ByteString highestKey) {
+    }
+
+    public List<LargeRevision> largeRevisions() {
+        return List.copyOf(largeRevisions);
     }
 
     public List<Revision> revisions() {
@@ -25,9 +36,7 @@ public final class RecordedEvents implements EventPort {
 
     @Override
     public void changed(long revision, List<Change> changes) {
-        if (!revisions.isEmpty() && revisions.getLast().revision() >= revision) {
-            throw new IllegalStateException("revision " + revision + " after " + revisions.getLast().revision());
-        }
+        checkAscending(revision);
         if (changes.isEmpty()) {
             throw new IllegalStateException("revision " + revision + " without a change");
         }
@@ -35,7 +44,20 @@ public final class RecordedEvents implements EventPort {
     }
 
     @Override
+    public void changedMany(long revision, ByteString lowestKey, ByteString highestKey) {
+        checkAscending(revision);
+        largeRevisions.add(new LargeRevision(revision, lowestKey, highestKey));
+    }
+
+    @Override
     public void published(long revision) {
         published = revision;
+    }
+
+    private void checkAscending(long revision) {
+        if (newest >= revision) {
+            throw new IllegalStateException("revision " + revision + " after " + newest);
+        }
+        newest = revision;
     }
 }

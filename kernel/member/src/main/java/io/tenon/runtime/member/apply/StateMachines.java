@@ -212,6 +212,11 @@ public final class StateMachines implements Ports {
         }
 
         @Override
+        public void changedMany(long revision, ByteString lowestKey, ByteString highestKey) {
+            // As above.
+        }
+
+        @Override
         public void published(long revision) {
             // As above.
         }
