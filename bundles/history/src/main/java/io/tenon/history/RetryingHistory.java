@@ -80,8 +80,8 @@ final class RetryingHistory implements KeyHistory {
     }
 
     @Override
-    public Page read(long fromRevision, int maxRevisions, long maxBytes) {
-        return retry(() -> history.read(fromRevision, maxRevisions, maxBytes));
+    public Page read(Place from, int maxRevisions, long maxBytes) {
+        return retry(() -> history.read(from, maxRevisions, maxBytes));
     }
 
     @Override

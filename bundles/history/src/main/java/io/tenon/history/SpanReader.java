@@ -156,14 +156,14 @@ final class SpanReader {
     }
 
     private void readHistory() {
-        for (long from = compacted + 1; from <= span.last();) {
+        for (KeyHistory.Place from = KeyHistory.Place.of(compacted + 1); from.revision() <= span.last();) {
             KeyHistory.Page page = history.read(from, PAGE_REVISIONS, PAGE_BYTES);
             for (KeyHistory.Revision revision : page.revisions()) {
                 if (revision.revision() <= span.last()) {
                     revision.changes().stream().filter(change -> filter.mayMatch(change.key())).forEach(change -> add(change, revision.revision()));
                 }
             }
-            from = page.nextRevision();
+            from = page.next();
         }
     }
 

@@ -119,7 +119,7 @@ class ClientChangesTest {
         }
 
         @Override
-        public Page read(long fromRevision, int mostRevisions, long mostBytes) {
+        public Page read(Place from, int mostRevisions, long mostBytes) {
             throw new AssertionError("only one key is read");
         }
 

@@ -48,7 +48,7 @@ final class PastDeletions implements KeyHistory {
     }
 
     @Override
-    public Page read(long fromRevision, int mostRevisions, long mostBytes) {
+    public Page read(Place from, int mostRevisions, long mostBytes) {
         throw new AssertionError("only deletions are read");
     }
 

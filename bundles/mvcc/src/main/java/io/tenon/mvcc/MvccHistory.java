@@ -46,8 +46,8 @@ public final class MvccHistory implements KeyHistory {
     }
 
     @Override
-    public Page read(long fromRevision, int mostRevisions, long mostBytes) {
-        return reads.runNow(view -> new Scan(mostRevisions, mostBytes).read(view, fromRevision));
+    public Page read(Place from, int mostRevisions, long mostBytes) {
+        return reads.runNow(view -> new Scan(mostRevisions, mostBytes).read(view, from));
     }
 
     @Override
@@ -145,54 +145,59 @@ public final class MvccHistory implements KeyHistory {
 
     /** Reads the changes of successive revisions back from their rows. Used once, by one thread. */
     private static final class Scan {
+        /** The objects of a change. */
+        private static final int CHANGE_OVERHEAD_BYTES = 160;
         private final int mostRevisions;
         private final long mostBytes;
-        private final List<Revision> revisions = new ArrayList<>();
-        private List<Change> changes = new ArrayList<>();
-        private long open;
+        private final List<Revision> runs = new ArrayList<>();
+        /** Those of the open run. */
+        private final List<Change> changes = new ArrayList<>();
+        private long openRevision;
+        private long openSub;
+        private int revisionCount;
         private long sizeBytes;
-        private long next;
+        private Optional<Place> unread = Optional.empty();
 
         Scan(int mostRevisions, long mostBytes) {
             this.mostRevisions = mostRevisions;
             this.mostBytes = mostBytes;
         }
 
-        Page read(MvccView view, long fromRevision) {
-            if (fromRevision < view.compactRevision()) {
+        Page read(MvccView view, Place from) {
+            if (from.revision() < view.compactRevision()) {
                 throw Refusals.COMPACTED.asException();
             }
-            next = Math.max(fromRevision, view.revision() + 1);
-            if (fromRevision <= view.revision()) {
-                view.rows().scan(Bucket.KEY, RowKeys.first(fromRevision), RowKeys.first(view.revision() + 1), this::row);
+            if (from.revision() > view.revision()) {
+                return new Page(List.of(), from, view.revision());
             }
-            closeRevision();
-            return new Page(List.copyOf(revisions), next, view.revision());
+            view.rows().scan(Bucket.KEY, RowKeys.put(from.revision(), from.sub()), RowKeys.first(view.revision() + 1), this::row);
+            closeRun();
+            return new Page(List.copyOf(runs), unread.orElse(Place.of(view.revision() + 1)), view.revision());
         }
 
         private boolean row(byte[] rowKey, byte[] value) {
             long main = RowKeys.main(rowKey);
-            if (main != open) {
-                closeRevision();
-                open = main;
-                if (isFull()) {
-                    next = main;
-                    return false;
-                }
+            long sub = RowKeys.sub(rowKey);
+            boolean beginsRevision = main != openRevision;
+            if (revisionCount > 0 && (sizeBytes >= mostBytes || (beginsRevision && revisionCount >= mostRevisions))) {
+                unread = Optional.of(new Place(main, beginsRevision ? 0 : sub));
+                return false;
             }
-            sizeBytes += rowKey.length + value.length;
+            if (beginsRevision || sub != openSub + changes.size()) {
+                closeRun();
+                revisionCount += beginsRevision ? 1 : 0;
+                openRevision = main;
+                openSub = sub;
+            }
+            sizeBytes += CHANGE_OVERHEAD_BYTES + value.length;
             changes.add(RowKeys.isTombstone(rowKey) ? deletion(main, value) : put(value));
             return true;
         }
 
-        private boolean isFull() {
-            return !revisions.isEmpty() && (revisions.size() >= mostRevisions || sizeBytes >= mostBytes);
-        }
-
-        private void closeRevision() {
+        private void closeRun() {
             if (!changes.isEmpty()) {
-                revisions.add(new Revision(open, List.copyOf(changes)));
-                changes = new ArrayList<>();
+                runs.add(new Revision(openRevision, openSub, List.copyOf(changes)));
+                changes.clear();
             }
         }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.tenon.api.Refusals;
 import io.tenon.api.StatusCode;
+import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.Compare;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
@@ -73,7 +74,7 @@ class LastRevisionTest {
         assertEquals(LAST, node.txn(read).answer().getResponses(0).getResponseRange().getKvs(0).getModRevision());
         int hash = node.hashKv(LAST).answer().getHash();
         assertEquals(hash, node.hashKv(0).answer().getHash());
-        assertEquals(List.of(LAST), node.past.read(LAST, 10, 1000).revisions().stream().map(one -> one.revision()).toList());
+        assertEquals(List.of(LAST), node.past.read(Place.of(LAST), 10, 1000).revisions().stream().map(one -> one.revision()).toList());
         node.compactNow(LAST);
         assertEquals(Refusals.COMPACTED, node.range(get("late", LAST - 1)).refusal());
         node = node.restarted();

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.kv.KeyHistory.Page;
+import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.spi.state.Change;
 import io.tenon.testkit.state.RecordedEvents;
@@ -33,47 +34,53 @@ class MvccHistoryTest {
     @Test
     void historyEqualsPublishedEvents() {
         List<RecordedEvents.Revision> told = node.state.recordedEvents().revisions();
-        Page page = node.past.read(2, 100, 1 << 20);
+        Page page = node.past.read(Place.of(2), 100, 1 << 20);
         assertEquals(told.size(), page.revisions().size());
         for (int i = 0; i < told.size(); i++) {
             assertEquals(told.get(i).revision(), page.revisions().get(i).revision());
             assertEquals(told.get(i).changes(), page.revisions().get(i).changes());
         }
-        assertEquals(14, page.nextRevision());
+        assertEquals(Place.of(14), page.next());
         assertEquals(13, page.current());
     }
 
     @Test
-    void pagesHoldWholeRevisionsAndLeaveNoGap() {
-        for (long mostBytes : new long[] {1, 60, 1 << 20}) {
-            List<Long> seen = new ArrayList<>();
-            long next = 2;
-            while (next <= 13) {
+    void pagesLeaveNoGapAndRepeatNothing() {
+        List<Change> all = node.state.recordedEvents().revisions().stream().flatMap(revision -> revision.changes().stream()).toList();
+        for (long mostBytes : new long[] {1, 300, 1 << 20}) {
+            List<Change> seen = new ArrayList<>();
+            for (Place next = Place.of(2); next.revision() <= 13; ) {
                 Page page = node.past.read(next, 3, mostBytes);
-                page.revisions().forEach(revision -> seen.add(revision.revision()));
-                next = page.nextRevision();
-                assertEquals(seen.getLast() + 1, next);
+                assertEquals(next, new Place(page.revisions().getFirst().revision(), page.revisions().getFirst().firstSub()));
+                page.revisions().forEach(revision -> seen.addAll(revision.changes()));
+                next = page.next();
             }
-            assertEquals(List.of(2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L, 11L, 12L, 13L), seen);
+            assertEquals(all, seen);
         }
-        Page deletion = node.past.read(12, 1, 1);
-        assertEquals(List.of(Change.Type.DELETE, Change.Type.DELETE), deletion.revisions().getFirst().changes().stream().map(Change::type).toList());
+    }
+
+    @Test
+    void fullPageEndsWithinARevision() {
+        Page first = node.past.read(Place.of(12), 1, 1);
+        assertEquals(List.of(MvccNode.bytes("a")), first.revisions().getFirst().changes().stream().map(Change::key).toList());
+        assertEquals(new Place(12, 1), first.next());
+        assertEquals(Place.of(13), node.past.read(first.next(), 1, 1 << 20).next());
     }
 
     @Test
     void futureRevisionReturnsEmptyPage() {
-        Page page = node.past.read(20, 10, 1000);
+        Page page = node.past.read(Place.of(20), 10, 1000);
         assertEquals(List.of(), page.revisions());
-        assertEquals(20, page.nextRevision());
+        assertEquals(Place.of(20), page.next());
     }
 
     @Test
     void compactedRevisionIsRefused() {
         node.compactNow(8);
-        RefusedException refused = assertThrows(RefusedException.class, () -> node.past.read(7, 10, 1000));
+        RefusedException refused = assertThrows(RefusedException.class, () -> node.past.read(Place.of(7), 10, 1000));
         assertEquals(Refusals.COMPACTED, refused.refusal());
         assertEquals(8, node.past.compactRevision());
-        assertEquals(8, node.past.read(8, 10, 1000).revisions().getFirst().revision());
+        assertEquals(8, node.past.read(Place.of(8), 10, 1000).revisions().getFirst().revision());
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.tenon.api.call.LoadReports.Source;
 import io.tenon.api.call.LoadReports.View;
 import io.tenon.api.history.KeyRecovery.TimedRevisions;
 import io.tenon.api.kv.KeyHistory;
+import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.spi.state.Change;
 import io.tenon.spi.storage.EngineClosedException;
 import io.tenon.top.HeavyHitters.Ranking;
@@ -70,6 +71,8 @@ final class LoggedChanges {
         final HeavyHitters table = new HeavyHitters();
         long next;
         long compacted;
+        /** Within {@link #next}. */
+        private long nextSub;
         private final View view;
         private final long last;
 
@@ -83,9 +86,10 @@ final class LoggedChanges {
             long startNanos = clockNanos.getAsLong();
             while (next <= last && clockNanos.getAsLong() - startNanos < READ_TIMEOUT.toNanos()) {
                 try {
-                    KeyHistory.Page page = keys.read(next, (int) Math.min(MAX_PAGE_REVISIONS, last - next + 1), MAX_PAGE_BYTES);
+                    KeyHistory.Page page = keys.read(new Place(next, nextSub), (int) Math.min(MAX_PAGE_REVISIONS, last - next + 1), MAX_PAGE_BYTES);
                     page.revisions().stream().filter(revision -> revision.revision() <= last).forEach(revision -> revision.changes().forEach(this::count));
-                    next = page.nextRevision() > page.current() ? last + 1 : page.nextRevision();
+                    next = page.next().revision() > page.current() ? last + 1 : page.next().revision();
+                    nextSub = page.next().sub();
                 } catch (EngineClosedException replaced) {
                     throw Refusal.of(StatusCode.UNAVAILABLE, "the keyspace or its storage engine is being replaced; repeat the command").asException();
                 } catch (RefusedException refused) {
@@ -95,6 +99,7 @@ final class LoggedChanges {
                     long readable = Math.clamp(keys.compactRevision(), next, last + 1);
                     compacted += readable - next;
                     next = readable;
+                    nextSub = 0;
                 }
             }
         }

@@ -70,7 +70,8 @@ class LoadRecorderTest {
         }
 
         @Override
-        public Page read(long from, int maxRevisions, long maxBytes) {
+        public Page read(Place place, int maxRevisions, long maxBytes) {
+            long from = place.revision();
             if (from < compacted) {
                 throw Refusals.COMPACTED.asException();
             }
@@ -78,9 +79,9 @@ class LoadRecorderTest {
                 throw new EngineClosedException();
             }
             pass(pageTime);
-            return new Page(LongStream.range(from, from + maxRevisions).mapToObj(revision -> new Revision(revision, List.of(revision % 10 == 0
+            return new Page(LongStream.range(from, from + maxRevisions).mapToObj(revision -> new Revision(revision, 0, List.of(revision % 10 == 0
                     ? new Change(Change.Type.DELETE, bytes("/registry/minions/n"), bytes("n"), false)
-                    : new Change(Change.Type.PUT, bytes("/registry/pods/a/b"), bytes("pod"), false)))).toList(), from + maxRevisions, revision());
+                    : new Change(Change.Type.PUT, bytes("/registry/pods/a/b"), bytes("pod"), false)))).toList(), Place.of(from + maxRevisions), revision());
         }
 
         @Override

@@ -1,5 +1,8 @@
 package io.tenon.watch;
 
+import io.tenon.api.watch.StoredEvents;
+import io.tenon.api.watch.WatchReply;
+import io.tenon.watch.PassOutcome.Found;
 import io.tenon.watch.Watcher.Place;
 import io.tenon.watch.WatcherSpec.Trait;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
@@ -9,8 +12,10 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * Sends late watchers what they missed, in bounded pieces, until they are back in their group; etcd calls them unsynced. Events come from the log while
@@ -22,6 +27,8 @@ final class CatchUp {
     private final WatchReplies replies;
     private final WatcherRegistry registry;
     private final Map<Source, UnsyncedQueue> queues = new EnumMap<>(Source.class);
+    /** The sources that workers read; the one that has waited longest is first. */
+    private final List<Source> workerTurns = new ArrayList<>(List.of(Source.HISTORY, Source.LOG_AND_VALUES, Source.STORED));
     private int passesOnWorkers;
     private int lateWatchers;
 
@@ -31,7 +38,9 @@ final class CatchUp {
         LOG,
         /** On a worker: the log, and previous values. */
         LOG_AND_VALUES,
-        HISTORY
+        HISTORY,
+        /** On a worker: the events that an earlier pass has left in the store. */
+        STORED
     }
 
     CatchUp(HistoryAccess past, WatchReplies replies, WatcherRegistry registry) {
@@ -79,9 +88,17 @@ final class CatchUp {
 
     /** Reads one piece on the loop and starts pieces on workers. Returns how many. */
     int step() {
+        if (isEmpty()) {
+            return 0;
+        }
         int work = readLog();
-        work += start(Source.HISTORY);
-        work += start(Source.LOG_AND_VALUES);
+        for (Source source : List.copyOf(workerTurns)) {
+            if (start(source)) {
+                work++;
+                workerTurns.remove(source);
+                workerTurns.add(source);
+            }
+        }
         return work;
     }
 
@@ -93,7 +110,10 @@ final class CatchUp {
 
     /** A watcher that starts in the past is checked against the compact revision first, so its first piece is read from history. */
     private Source source(Watcher watcher) {
-        if (watcher.historic() || past.log().find(watcher.cursor()).isEmpty()) {
+        if (watcher.stored().isPresent()) {
+            return Source.STORED;
+        }
+        if (watcher.historic() || past.log().find(watcher.cursor()).filter(logged -> !logged.lacksChangesOf(watcher.range())).isEmpty()) {
             return Source.HISTORY;
         }
         return watcher.spec().has(Trait.PREVIOUS) ? Source.LOG_AND_VALUES : Source.LOG;
@@ -104,23 +124,22 @@ final class CatchUp {
         if (group.isEmpty()) {
             return 0;
         }
-        finish(new HistoryPass(past, group).readLog(group.getFirst().group().delivered() + 1));
+        finish(pass(Source.LOG, group).get());
         return group.size();
     }
 
-    private int start(Source source) {
+    private boolean start(Source source) {
         if (past.blockingTasks().resting() || passesOnWorkers >= WatchLimits.MOST_PASSES_ON_WORKERS) {
-            return 0;
+            return false;
         }
         List<Watcher> group = take(source);
         if (group.isEmpty()) {
-            return 0;
+            return false;
         }
-        long end = group.getFirst().group().delivered() + 1;
-        HistoryPass pass = new HistoryPass(past, group);
+        Supplier<PassOutcome> pass = pass(source, group);
         passesOnWorkers++;
         boolean started = past.blockingTasks().start(() -> {
-            HistoryPass.Outcome outcome = source == Source.HISTORY ? pass.readHistory() : pass.readLog(end);
+            PassOutcome outcome = pass.get();
             return () -> {
                 passesOnWorkers--;
                 finish(outcome);
@@ -129,7 +148,19 @@ final class CatchUp {
         if (!started) {
             putBack(group);
         }
-        return started ? 1 : 0;
+        return started;
+    }
+
+    private Supplier<PassOutcome> pass(Source source, List<Watcher> group) {
+        return switch (source) {
+            case LOG, LOG_AND_VALUES -> {
+                long end = group.getFirst().group().delivered() + 1;
+                HistoryPass pass = new HistoryPass(past, group);
+                yield () -> pass.readLog(end);
+            }
+            case HISTORY -> new HistoryPass(past, group)::readHistory;
+            case STORED -> new StoredPass(past, group)::read;
+        };
     }
 
     /** The next watchers of a queue that can be served; the others have to wait for their clients, or to be read elsewhere by now. */
@@ -159,30 +190,48 @@ final class CatchUp {
         }
     }
 
-    private void finish(HistoryPass.Outcome outcome) {
+    private void finish(PassOutcome outcome) {
         ResponseHeader header = replies.header(outcome.current());
-        for (HistoryPass.LateWatcher lateWatcher : outcome.members()) {
-            Watcher watcher = lateWatcher.watcher();
+        for (Found found : outcome.members()) {
+            Watcher watcher = found.watcher();
             if (watcher.place() != Place.IN_PASS) {
                 continue; // cancelled meanwhile
             }
             watcher.place(Place.LATE);
-            if (lateWatcher.cursor() < outcome.compactRevision()) {
+            if (watcher.cursor() < outcome.compactRevision() || found.isLost()) {
                 remove(watcher);
-                registry.cancel(watcher, replies.compacted(watcher.spec().id(), outcome.compactRevision()));
-            } else if (lateWatcher.events().isEmpty() || offer(lateWatcher, header)) {
-                watcher.historic(false);
-                remove(watcher);
-                registry.settle(watcher, lateWatcher.missedRevision().orElse(Math.max(lateWatcher.cursor(), outcome.nextRevision())));
+                registry.cancel(watcher, replies.compacted(watcher.spec().id(), Math.max(outcome.compactRevision(), watcher.cursor() + 1)));
+            } else {
+                send(found, header);
             }
-            // Otherwise the stream is blocked: the watcher stays late, and its events are read again when it can take them.
         }
     }
 
-    private boolean offer(HistoryPass.LateWatcher lateWatcher, ResponseHeader header) {
-        Watcher watcher = lateWatcher.watcher();
-        return replies.offer(watcher, lateWatcher.exceedsLimit() ? replies.eventsWithoutPrevious(watcher, header, lateWatcher.events())
-                : replies.events(watcher, header, lateWatcher.events()));
+    /** If the stream is blocked, the watcher stays late as it is, and its events are read again when it can take them. */
+    private void send(Found found, ResponseHeader header) {
+        Watcher watcher = found.watcher();
+        boolean wasStored = watcher.stored().isPresent();
+        if (wasStored && watcher.stream().readsStore()) {
+            if (replies.offer(watcher, header, watcher.stored().get())) {
+                advance(watcher, Optional.empty(), watcher.cursor() + 1);
+            }
+            return;
+        }
+        WatchReply reply = wasStored && found.stored().isPresent() ? replies.fragment(watcher, header, found.events())
+                : replies.events(watcher, header, found.events());
+        if (found.events().isEmpty() || replies.offer(watcher, reply)) {
+            if (!wasStored && found.stored().isPresent()) {
+                replies.counts().tooLarge();
+            }
+            advance(watcher, found.stored(), found.nextRevision());
+        }
+    }
+
+    private void advance(Watcher watcher, Optional<StoredEvents> stored, long nextRevision) {
+        watcher.historic(false);
+        remove(watcher);
+        watcher.stored(stored);
+        registry.settle(watcher, nextRevision);
     }
 
     /**

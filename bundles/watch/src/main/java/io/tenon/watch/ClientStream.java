@@ -1,6 +1,8 @@
 package io.tenon.watch;
 
 import io.tenon.api.Refusal;
+import io.tenon.api.watch.StoreReadingSink;
+import io.tenon.api.watch.StoredEvents;
 import io.tenon.api.watch.WatchReply;
 import io.tenon.api.watch.WatchSink;
 import java.util.ArrayDeque;
@@ -102,6 +104,20 @@ final class ClientStream {
         }
         send(events);
         return true;
+    }
+
+    boolean readsStore() {
+        return sink instanceof StoreReadingSink reading && reading.readsStore();
+    }
+
+    /** Sends events that the sink reads itself, and blocks the stream. False if it was blocked, or its sink has no memory for them. */
+    boolean offer(WatchReply reply, StoredEvents events) {
+        boolean sent = !blocked && (closed || ((StoreReadingSink) sink).offer(reply, events));
+        blocked = true;
+        if (sent) {
+            noteSent(reply.header().getRevision());
+        }
+        return sent;
     }
 
     /** The client may have seen this revision. */

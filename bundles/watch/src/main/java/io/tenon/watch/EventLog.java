@@ -63,17 +63,22 @@ final class EventLog {
 
     /** Called on the apply loop. */
     void append(long revision, List<Change> changes) {
-        if (!read()) {
+        if (read()) {
+            append(new LoggedRevision(revision, changes));
+        } else {
             drop(DROPPED_AT_ONCE);
-            return;
         }
+    }
+
+    /** Keeps a revision even if there are no watchers. Called on the apply loop. */
+    void append(LoggedRevision logged) {
+        long revision = logged.revision();
         if (revision != next) {
             // Changes were skipped while there were no watchers, or the keyspace came from a snapshot.
             drop(Integer.MAX_VALUE);
             oldest = revision;
         }
         drop(Math.clamp(released + 1 - oldest, 0, DROPPED_AT_ONCE));
-        LoggedRevision logged = new LoggedRevision(revision, changes);
         while (oldest < revision && (keptBytes + logged.sizeBytes() > mostBytes || revision - oldest > mask)) {
             drop(1);
         }

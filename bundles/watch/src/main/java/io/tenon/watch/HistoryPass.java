@@ -4,6 +4,9 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.kv.KeyHistory;
+import io.tenon.api.kv.KeyHistory.Place;
+import io.tenon.api.watch.StoredEvents;
+import io.tenon.watch.PassOutcome.Found;
 import io.tenon.watch.PrevKvLookup.UnreadValue;
 import io.tenon.watch.WatcherSpec.Trait;
 import java.util.ArrayList;
@@ -11,13 +14,15 @@ import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * Reads some past revisions for many watchers at once. Runs on a worker, or on the loop if all is in memory: it only reads the immutable parts of a
  * watcher, and works on copies of the rest.
+ *
+ * <p>A pass ends between revisions, and holds a bounded amount of events. Once it is full, it only counts the events of a watcher in the current revision, and
+ * leaves all of them in the store.
  */
 final class HistoryPass {
     private final HistoryAccess past;
@@ -26,23 +31,20 @@ final class HistoryPass {
     private final IdentityHashMap<EncodedChange, Optional<ByteString>> readAhead = new IdentityHashMap<>();
     private long compactRevision = -1;
     private int collected;
-    /** Bytes of previous values, whose size is not known before they are read. */
+    /** The memory of the collected events, with their previous values. An event that several watchers share counts once. */
+    private long heldBytes;
     private long previousBytes;
-    /** The only watcher for which values are read once the pass is full, so that each pass decides about at least one. */
-    private Optional<LateWatcher> favoured = Optional.empty();
 
     /** A watcher as it was when the pass began. */
-    static final class LateWatcher extends WatcherIndex.Entry {
+    private static final class LateWatcher extends WatcherIndex.Entry {
         private final Watcher watcher;
         private final long cursor;
         private final List<ByteString> events = new ArrayList<>();
-        private long previousBytes;
-        /** The newest revision with a change for this watcher, and the number of its events before that revision. */
-        private long lastRevision;
-        private int earlierEvents;
-        /** Its changes of that revision, if it wants previous values. */
-        private final List<EncodedChange> lastChanges = new ArrayList<>(0);
-        private boolean interrupted;
+        /** Its first event in the newest revision that has any, and their number. */
+        private Place first = Place.of(0);
+        private long count;
+        /** True if these were removed from {@link #events}. */
+        private boolean leftInStore;
 
         LateWatcher(Watcher watcher) {
             super(watcher.range());
@@ -50,46 +52,24 @@ final class HistoryPass {
             cursor = watcher.cursor();
         }
 
-        /** For the loop alone. */
-        Watcher watcher() {
-            return watcher;
-        }
-
         long cursor() {
             return cursor;
         }
 
-        List<ByteString> events() {
-            return events;
-        }
-
-        /** The revision for whose previous values the pass had no memory. The events end before it. */
-        OptionalLong missedRevision() {
-            return interrupted ? OptionalLong.of(lastRevision) : OptionalLong.empty();
-        }
-
-        /** True if this watcher alone needs too many previous values, so that the events of its last revision have none. */
-        boolean exceedsLimit() {
-            return previousBytes > WatchLimits.MAX_PREVIOUS_BYTES;
-        }
-
-        private void enter(long revision) {
-            if (revision != lastRevision) {
-                lastRevision = revision;
-                earlierEvents = events.size();
-                previousBytes = 0;
-                lastChanges.clear();
+        private void count(long revision, long sub) {
+            if (revision != first.revision()) {
+                first = new Place(revision, sub);
+                count = 0;
             }
+            count++;
         }
 
-        private void interrupt() {
-            interrupted = true;
-            events.subList(earlierEvents, events.size()).clear();
-        }
-
-        private void omitPrevious() {
-            events.subList(earlierEvents, events.size()).clear();
-            lastChanges.forEach(change -> events.addAll(change.plain()));
+        /** Called after the event that does not fit was counted. */
+        private void leaveInStore() {
+            if (!leftInStore) {
+                leftInStore = true;
+                events.subList(events.size() - (int) (count - 1), events.size()).clear();
+            }
         }
 
         private boolean wantsPrevious() {
@@ -97,16 +77,13 @@ final class HistoryPass {
         }
 
         private boolean wants(EncodedChange change, long revision) {
-            return !interrupted && revision >= cursor && watcher.wants(change.change().type());
+            return revision >= cursor && watcher.wants(change.change().type());
         }
-    }
 
-    /**
-     * @param nextRevision    where the members continue, except those that are compacted or have missed a revision
-     * @param current         the newest revision when this was read
-     * @param compactRevision members below it are compacted
-     */
-    record Outcome(List<LateWatcher> members, long nextRevision, long current, long compactRevision) {
+        private Found found(long nextRevision) {
+            return leftInStore ? new Found(watcher, events, Optional.of(new StoredEvents(watcher.spec().selection(), first, count)), first.revision())
+                    : new Found(watcher, events, Optional.empty(), Math.max(cursor, nextRevision));
+        }
     }
 
     HistoryPass(HistoryAccess past, List<Watcher> watchers) {
@@ -115,64 +92,95 @@ final class HistoryPass {
     }
 
     /** Reads the log before a revision; the log was seen to reach back to the first member. */
-    Outcome readLog(long toExclusive) {
+    PassOutcome readLog(long toExclusive) {
         members.forEach(index::add);
         long revision = firstCursor();
         long end = Math.min(toExclusive, revision + WatchLimits.MOST_PASS_REVISIONS);
         readAhead(LongStream.range(revision, end).mapToObj(past.log()::find).takeWhile(Optional::isPresent).map(Optional::get));
         long sizeBytes = 0;
-        while (revision < end && sizeBytes + previousBytes < WatchLimits.MOST_PASS_BYTES && collected < WatchLimits.MOST_PASS_EVENTS) {
+        while (revision < end && sizeBytes + previousBytes < WatchLimits.MOST_PASS_BYTES && collected < WatchLimits.MOST_PASS_EVENTS && !isFull()) {
             Optional<LoggedRevision> logged = past.log().find(revision);
-            if (logged.isEmpty()) {
+            if (logged.isEmpty() || needsStore(logged.get())) {
                 break;
             }
-            match(logged.get());
+            match(logged.get(), 0);
             sizeBytes += logged.get().sizeBytes();
             revision++;
         }
-        return new Outcome(members, revision, past.log().published(), compactRevision);
+        return outcome(revision, past.log().published());
+    }
+
+    private boolean needsStore(LoggedRevision logged) {
+        return logged.isOnlyInStore() && members.stream().anyMatch(member -> member.cursor <= logged.revision() && logged.lacksChangesOf(member.range()));
+    }
+
+    private boolean isFull() {
+        return heldBytes >= past.maxEventBytes();
+    }
+
+    private PassOutcome outcome(long nextRevision, long current) {
+        return new PassOutcome(members.stream().map(member -> member.found(nextRevision)).toList(), current, compactRevision);
     }
 
     /** Reads history. Blocks, so only workers call it. */
-    Outcome readHistory() {
+    PassOutcome readHistory() {
         while (true) {
             long before = compactRevision;
             compactRevision = past.history().compactRevision();
+            long from = firstCursor();
+            if (from == Long.MAX_VALUE) {
+                return outcome(0, past.history().revision());
+            }
+            KeyHistory.Page page;
             try {
-                return read(firstCursor());
+                page = read(Place.of(from), WatchLimits.MOST_PASS_REVISIONS);
             } catch (RefusedException e) {
                 // A compaction came between the two reads: read again. Any other refusal is retried later.
                 if (!e.refusal().equals(Refusals.COMPACTED) || compactRevision == before) {
                     throw e;
                 }
+                continue;
             }
+            members.stream().filter(this::live).forEach(index::add);
+            return matchFrom(page);
         }
     }
 
-    private Outcome read(long from) {
-        if (from == Long.MAX_VALUE) {
-            return new Outcome(members, 0, past.history().revision(), compactRevision);
-        }
-        KeyHistory.Page page = past.history().read(from, WatchLimits.MOST_PASS_REVISIONS, WatchLimits.MOST_PASS_BYTES);
-        if (page.nextRevision() <= from) {
+    private KeyHistory.Page read(Place from, int maxRevisions) {
+        KeyHistory.Page page = past.history().read(from, maxRevisions, WatchLimits.MOST_PASS_BYTES);
+        if (page.current() < from.revision()) {
             // Readers do not see this revision yet, although it was published: the keyspace is being replaced.
             throw Refusals.FUTURE_REVISION.asException();
         }
-        members.stream().filter(this::live).forEach(index::add);
-        List<LoggedRevision> revisions = page.revisions().stream().map(one -> new LoggedRevision(one.revision(), one.changes())).toList();
-        readAhead(revisions.stream());
-        for (LoggedRevision revision : revisions) {
-            match(revision);
-            if (previousBytes >= WatchLimits.MOST_PASS_BYTES) {
-                return new Outcome(members, revision.revision() + 1, page.current(), compactRevision);
+        return page;
+    }
+
+    /** Matches a page, and the rest of the revision within which it ends. */
+    private PassOutcome matchFrom(KeyHistory.Page first) {
+        long revision = 0;
+        for (KeyHistory.Page page = first; ; page = read(page.next(), 1)) {
+            List<LoggedRevision> runs = page.revisions().stream().map(run -> new LoggedRevision(run.revision(), run.changes())).toList();
+            readAhead(runs.stream());
+            for (int i = 0; i < runs.size(); i++) {
+                if (revision != 0 && runs.get(i).revision() != revision && (isFull() || previousBytes >= WatchLimits.MOST_PASS_BYTES)) {
+                    return outcome(revision + 1, page.current());
+                }
+                revision = runs.get(i).revision();
+                match(runs.get(i), page.revisions().get(i).firstSub());
+            }
+            if (page.next().sub() == 0) {
+                return outcome(page.next().revision(), page.current());
+            }
+            if (past.log().find(revision).filter(logged -> logged.isOnlyInStore() && !needsStore(logged)).isPresent()) {
+                return outcome(revision + 1, page.current());
             }
         }
-        return new Outcome(members, page.nextRevision(), page.current(), compactRevision);
     }
 
     /** One at a time, previous values may come from a disk more slowly than clients change keys, and a watcher would never catch up. */
     private void readAhead(Stream<LoggedRevision> revisions) {
-        if (past.blockingTasks().shortReads().areFast() || members.stream().noneMatch(LateWatcher::wantsPrevious)) {
+        readAhead.clear();
+        if (isFull() || past.blockingTasks().shortReads().areFast() || members.stream().noneMatch(LateWatcher::wantsPrevious)) {
             return;
         }
         List<UnreadValue> unread = unreadValues(revisions.iterator());
@@ -215,60 +223,50 @@ final class HistoryPass {
         return members.stream().filter(this::live).mapToLong(LateWatcher::cursor).min().orElse(Long.MAX_VALUE);
     }
 
-    private void match(LoggedRevision revision) {
-        revision.forEach(change -> {
-            Matched matched = new Matched(change, revision.revision());
-            index.match(change.key(), matched::collect);
-        });
+    private void match(LoggedRevision run, long firstSub) {
+        for (int i = 0; i < run.changeCount(); i++) {
+            index.match(run.change(i).key(), new Matched(run.change(i), run.revision(), firstSub + i)::collect);
+        }
     }
 
     /** A change and, for watchers that want it, the previous key-value, which is read once. */
     private final class Matched {
         private final EncodedChange change;
         private final long revision;
+        private final long sub;
+        /** Decided before the first watcher, so that a large event that many share fits for all or for none. */
+        private final boolean fits = !isFull();
+        private boolean counted;
         private Optional<List<ByteString>> withPrevious = Optional.empty();
-        private int valueBytes;
 
-        Matched(EncodedChange change, long revision) {
+        Matched(EncodedChange change, long revision, long sub) {
             this.change = change;
             this.revision = revision;
+            this.sub = sub;
         }
 
         void collect(LateWatcher lateWatcher) {
             if (!lateWatcher.wants(change, revision)) {
                 return;
             }
+            lateWatcher.count(revision, sub);
+            if (!fits) {
+                lateWatcher.leaveInStore();
+                return;
+            }
             collected++;
-            lateWatcher.enter(revision);
-            if (lateWatcher.wantsPrevious()) {
-                lateWatcher.lastChanges.add(change);
-            }
-            if (!lateWatcher.wantsPrevious() || change.change().created() || lateWatcher.exceedsLimit()) {
-                lateWatcher.events.addAll(change.plain());
-            } else if (withPrevious.isPresent() || claimRead(lateWatcher)) {
-                lateWatcher.events.addAll(withPrevious());
-                lateWatcher.previousBytes += valueBytes;
-                if (lateWatcher.exceedsLimit()) {
-                    lateWatcher.omitPrevious();
-                }
-            } else {
-                lateWatcher.interrupt();
-            }
-        }
-
-        private boolean claimRead(LateWatcher lateWatcher) {
-            if (previousBytes > WatchLimits.MAX_PREVIOUS_BYTES && favoured.isEmpty()) {
-                favoured = Optional.of(lateWatcher);
-            }
-            return favoured.isEmpty() || favoured.get().equals(lateWatcher);
+            heldBytes += Long.BYTES + (counted ? 0 : WatchLimits.EVENT_OVERHEAD_BYTES + change.change().kv().size());
+            counted = true;
+            lateWatcher.events.addAll(lateWatcher.wantsPrevious() && !change.change().created() ? withPrevious() : change.plain());
         }
 
         private List<ByteString> withPrevious() {
             if (withPrevious.isEmpty()) {
                 Optional<ByteString> before = readAhead.containsKey(change) ? readAhead.remove(change)
                         : past.blockingTasks().shortReads().timed(() -> past.history().valueBefore(change.key(), revision));
-                valueBytes = before.map(ByteString::size).orElse(0);
+                int valueBytes = before.map(ByteString::size).orElse(0);
                 previousBytes += valueBytes;
+                heldBytes += valueBytes;
                 withPrevious = Optional.of(change.withPrevious(before));
             }
             return withPrevious.get();

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Reads the previous values of some changes from the store, on any number of threads at once. It reads whole revisions in their order, until it has enough
- * bytes or a read has failed. It ends within a revision only beyond {@link WatchLimits#MAX_PREVIOUS_BYTES}. Thread-safe.
+ * bytes or a read has failed. It ends within a revision only beyond {@link WatchLimits#MAX_EVENT_BYTES}. Thread-safe.
  */
 final class PrevKvLookup {
 
@@ -59,7 +59,7 @@ final class PrevKvLookup {
 
     private synchronized Optional<UnreadValue> take(CompletableFuture<Optional<ByteString>> result) {
         int place = values.size();
-        if (failed || place == unread.size() || readBytes.get() > WatchLimits.MAX_PREVIOUS_BYTES
+        if (failed || place == unread.size() || readBytes.get() > past.maxEventBytes()
                 || (readBytes.get() >= maxBytes && unread.get(place).revision != unread.get(place - 1).revision)) {
             return Optional.empty();
         }

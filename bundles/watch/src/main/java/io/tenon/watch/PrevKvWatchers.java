@@ -78,6 +78,9 @@ final class PrevKvWatchers extends SyncedWatchers {
             if (next.isEmpty()) {
                 return;
             }
+            if (next.get().isOnlyInStore()) {
+                values.clear();
+            }
             next.get().forEach(this::look);
             seen++;
         }

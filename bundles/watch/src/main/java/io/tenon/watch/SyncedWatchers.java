@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A group of watchers that follow the log together; etcd calls them synced. A shard has two groups: watchers that want previous values may have to
@@ -24,6 +25,8 @@ class SyncedWatchers {
     /** Watchers of revisions to come: a watcher with cursor c joins when {@code delivered == c - 1}. */
     private final TreeMap<Long, List<Watcher>> waiting = new TreeMap<>();
     private final List<Watcher> touched = new ArrayList<>();
+    /** Collected for {@link #touched}, besides the first event of each. */
+    private int furtherEvents;
     private long delivered;
 
     /** @param onLate takes a watcher that can no longer follow; its cursor is set, and it is nowhere */
@@ -114,9 +117,14 @@ class SyncedWatchers {
         if (!ready(revision, upTo)) {
             return isTooLarge(revision) ? fallBehind(upTo) : 0;
         }
-        for (int i = 0; i < revision.changeCount(); i++) {
-            EncodedChange change = revision.change(i);
-            index.match(change.key(), watcher -> collect(watcher, change));
+        if (revision.isOnlyInStore()) {
+            List<Watcher> behind = takeOut(watcher -> revision.lacksChangesOf(watcher.range()));
+            moveTo(revision.revision());
+            behind.forEach(onLate);
+            return 1 + behind.size();
+        }
+        if (!collect(revision)) {
+            return fallBehind(upTo);
         }
         int sent = touched.size();
         send(revision.revision());
@@ -125,9 +133,29 @@ class SyncedWatchers {
         return 1 + sent;
     }
 
+    /** False, with nothing collected, if many watchers have so many events that their lists would take too much memory. */
+    private boolean collect(LoggedRevision revision) {
+        furtherEvents = 0;
+        for (int i = 0; i < revision.changeCount(); i++) {
+            EncodedChange change = revision.change(i);
+            index.match(change.key(), watcher -> collect(watcher, change));
+            if (furtherEvents > WatchLimits.MAX_SYNCED_EVENTS) {
+                touched.forEach(Watcher::takeBatch);
+                touched.clear();
+                return false;
+            }
+        }
+        return true;
+    }
+
     private void collect(Watcher watcher, EncodedChange change) {
-        if (watcher.wants(change.change().type()) && watcher.collect(events(change))) {
+        if (!watcher.wants(change.change().type())) {
+            return;
+        }
+        if (watcher.collect(events(change))) {
             touched.add(watcher);
+        } else {
+            furtherEvents++;
         }
     }
 
@@ -162,16 +190,25 @@ class SyncedWatchers {
 
     /** The next revision is too large, or the log does not reach back to it, after a long pause or a snapshot: all watchers read history. */
     private int fallBehind(long upTo) {
-        List<Watcher> behind = new ArrayList<>(index.count());
-        index.forEach(behind::add);
-        long first = delivered + 1;
-        for (Watcher watcher : behind) {
-            index.remove(watcher);
-            watcher.place(Place.NOWHERE, first);
-        }
+        List<Watcher> behind = takeOut(_ -> true);
         skip(upTo);
         behind.forEach(onLate);
         return behind.size();
+    }
+
+    /** Removes watchers from the index, with their cursors at the next revision. */
+    private List<Watcher> takeOut(Predicate<Watcher> isBehind) {
+        List<Watcher> behind = new ArrayList<>();
+        index.forEach(watcher -> {
+            if (isBehind.test(watcher)) {
+                behind.add(watcher);
+            }
+        });
+        for (Watcher watcher : behind) {
+            index.remove(watcher);
+            watcher.place(Place.NOWHERE, delivered + 1);
+        }
+        return behind;
     }
 
     /** True if a revision can be delivered from memory; if not, this is called again at a later step. */

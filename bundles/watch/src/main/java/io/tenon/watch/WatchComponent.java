@@ -73,7 +73,7 @@ public final class WatchComponent implements WatchEngine, EventPort, MetricSourc
 
     @Override
     public void changedMany(long revision, ByteString lowestKey, ByteString highestKey) {
-        // The log lacks this revision, so watchers read it from history.
+        log.append(new LoggedRevision(revision, lowestKey, highestKey));
     }
 
     @Override

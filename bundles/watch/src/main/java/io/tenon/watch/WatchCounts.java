@@ -40,7 +40,7 @@ final class WatchCounts {
         lateWatchers.decrement();
     }
 
-    void sent(int count) {
+    void sent(long count) {
         events.add(count);
     }
 
@@ -51,7 +51,7 @@ final class WatchCounts {
         sink.gauge("tenon_watcher_memory_bytes", "Heap that watchers take with their keys.", watcherBytes.sum());
         sink.gauge("tenon_watcher_memory_limit_bytes", "Heap that watchers may take.", WatchLimits.MOST_WATCHER_BYTES);
         sink.counter("tenon_watchers_refused_total", "Watchers that were refused because of a limit.", refused.sum());
-        sink.counter("tenon_watchers_too_large_total", "Responses whose previous values were too large for memory, and were left to be read in pieces.",
+        sink.counter("tenon_watchers_too_large_total", "Responses whose events were too large for memory, and were read from the store in pieces.",
                 tooLarge.sum());
         sink.gauge("etcd_debugging_mvcc_slow_watcher_total", "Watchers that have not been told everything yet.", lateWatchers.sum());
         sink.counter("etcd_debugging_mvcc_events_total", "Events sent to watchers.", events.sum());

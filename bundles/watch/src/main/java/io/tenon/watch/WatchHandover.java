@@ -1,6 +1,7 @@
 package io.tenon.watch;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.watch.StoredEvents;
 import io.tenon.api.watch.WatchReply;
 import io.tenon.api.watch.WatchSink;
 import io.tenon.spi.state.Handover;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
 
@@ -69,7 +71,8 @@ final class WatchHandover {
     private static Map<String, Object> write(ParkedWatcher parked) {
         WatcherSpec spec = parked.spec();
         return Map.of("id", spec.id(), "from", spec.range().from(), "to", spec.range().to(), "start", spec.startRevision(),
-                "traits", spec.traits().stream().map(Trait::name).toList(), "cursor", parked.cursor(), "historic", parked.historic());
+                "traits", spec.traits().stream().map(Trait::name).toList(), "cursor", parked.cursor(), "historic", parked.historic(),
+                "stored", parked.stored().stream().toList());
     }
 
     private static ParkedWatcher readWatcher(Fields fields) {
@@ -77,7 +80,8 @@ final class WatchHandover {
         fields.list("traits").forEach(name -> traits.add(Trait.valueOf((String) name)));
         KeyRange range = new KeyRange((ByteString) fields.value("from"), (ByteString) fields.value("to"));
         WatcherSpec spec = new WatcherSpec(fields.number("id"), range, fields.number("start"), traits);
-        return new ParkedWatcher(spec, fields.number("cursor"), (Boolean) fields.value("historic"));
+        return new ParkedWatcher(spec, fields.number("cursor"), (Boolean) fields.value("historic"),
+                fields.list("stored").stream().map(StoredEvents.class::cast).findFirst());
     }
 
     private static Object write(StreamRequest request) {
@@ -133,7 +137,8 @@ final class WatchHandover {
      *
      * @param cursor   the revision it needs next
      * @param historic it was not checked against the compact revision yet
+     * @param stored   its remaining events of the revision at the cursor, of which it may have got a part
      */
-    record ParkedWatcher(WatcherSpec spec, long cursor, boolean historic) {
+    record ParkedWatcher(WatcherSpec spec, long cursor, boolean historic, Optional<StoredEvents> stored) {
     }
 }

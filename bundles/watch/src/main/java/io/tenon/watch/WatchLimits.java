@@ -33,10 +33,16 @@ final class WatchLimits {
     static final int MOST_PASS_WATCHERS = 512;
     /** Revisions read in one pass. */
     static final int MOST_PASS_REVISIONS = 1000;
-    /** Bytes read in one pass: the most that one reply to a late watcher holds. */
+    /** Bytes read in one pass; a revision that was begun is completed. */
     static final long MOST_PASS_BYTES = 1L << 20;
     /** Events collected, of all watchers together, in one pass that is read on the loop; a revision that was begun is completed. */
     static final int MOST_PASS_EVENTS = 1 << 14;
+    /** Memory for the events of one pass, or for the previous values of one revision. Further events of the revision are left in the store (ADR 100). */
+    static final long MAX_EVENT_BYTES = 4L << 20;
+    /** The objects around an event. */
+    static final int EVENT_OVERHEAD_BYTES = 128;
+    /** Events of one revision for all synced watchers together, besides the first of each; beyond it, they catch up in passes. */
+    static final int MAX_SYNCED_EVENTS = 1 << 19;
     /** Passes that read history at once; the other workers are for range reads. */
     static final int MOST_PASSES_ON_WORKERS = 2;
     /** Outcomes of workers that can be pending: passes, a lookup of previous values, the first revision. */
@@ -48,8 +54,6 @@ final class WatchLimits {
     static final int MOST_LOOKED_AHEAD = 256;
     /** Bytes of previous values that are read ahead; one revision may have more. */
     static final long MOST_AHEAD_BYTES = 4L << 20;
-    /** Bytes of previous values in a response, which has a whole revision. More are left to the sink, which reads them in pieces (ADR 93). */
-    static final long MAX_PREVIOUS_BYTES = Math.clamp(HeapBudget.WATCHERS.bytes() / 2, 16 << 20, 1 << 30);
     /** Newest values kept so that the next change of a key finds its previous value in memory. */
     static final int MOST_CACHED_VALUES = 8192;
     static final long MOST_CACHED_BYTES = 4L << 20;
@@ -59,9 +63,6 @@ final class WatchLimits {
     static final int MAX_READS_ON_LOOP = 16;
     /** Threads that read previous values from a disk at once. */
     static final int MAX_DISK_READERS = 8;
-
-    /** Up to this size an event is one flat array; above it the stored bytes are referred to, not copied. */
-    static final int MOST_COPIED_EVENT_BYTES = 4096;
 
     private WatchLimits() {
     }

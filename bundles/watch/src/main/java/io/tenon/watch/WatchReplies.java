@@ -3,6 +3,7 @@ package io.tenon.watch;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.proposal.Proposals;
+import io.tenon.api.watch.StoredEvents;
 import io.tenon.api.watch.WatchReply;
 import io.tenon.api.watch.WatchReply.Kind;
 import io.tenon.watch.WatcherSpec.Trait;
@@ -62,8 +63,8 @@ final class WatchReplies {
         return new WatchReply(header, watcher.spec().id(), Kind.EVENTS, 0, "", events, watcher.spec().has(Trait.FRAGMENT));
     }
 
-    /** Events whose last revision lacks its previous values. */
-    WatchReply eventsWithoutPrevious(Watcher watcher, ResponseHeader header, List<ByteString> events) {
+    /** Events whose revision continues in the next reply. */
+    WatchReply fragment(Watcher watcher, ResponseHeader header, List<ByteString> events) {
         return new WatchReply(header, watcher.spec().id(), Kind.EVENTS, 0, "", events, watcher.spec().has(Trait.FRAGMENT), true);
     }
 
@@ -74,9 +75,16 @@ final class WatchReplies {
         }
         watcher.eventsSent();
         counts.sent(events.events().size());
-        if (events.prevKvOmitted()) {
-            counts.tooLarge();
+        return true;
+    }
+
+    /** As {@link #offer(Watcher, WatchReply)}, for a sink that reads the store. */
+    boolean offer(Watcher watcher, ResponseHeader header, StoredEvents events) {
+        if (!watcher.stream().offer(events(watcher, header, List.of()), events)) {
+            return false;
         }
+        watcher.eventsSent();
+        counts.sent(events.count());
         return true;
     }
 

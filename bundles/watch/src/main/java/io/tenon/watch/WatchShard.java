@@ -262,7 +262,7 @@ final class WatchShard implements Loop {
     private static WatchHandover.ParkedStream park(ClientStream stream) {
         List<WatchHandover.ParkedWatcher> watchers = new ArrayList<>();
         for (Watcher watcher : stream.watchers()) {
-            watchers.add(new WatchHandover.ParkedWatcher(watcher.spec(), watcher.cursor(), watcher.historic()));
+            watchers.add(new WatchHandover.ParkedWatcher(watcher.spec(), watcher.cursor(), watcher.historic(), watcher.stored()));
         }
         return new WatchHandover.ParkedStream(stream, stream.nextId(), watchers, List.copyOf(stream.pending()), List.copyOf(stream.progressTargets()),
                 new ArrayList<>());

@@ -1,10 +1,12 @@
 package io.tenon.watch;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.watch.StoredEvents;
 import io.tenon.spi.state.Change;
 import io.tenon.watch.WatcherSpec.Trait;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** One watcher of one stream. Owned by the loop of its shard. */
 final class Watcher extends WatcherIndex.Entry {
@@ -36,6 +38,8 @@ final class Watcher extends WatcherIndex.Entry {
     /** Events were sent since the last progress notification was due. */
     private boolean eventsSent;
     private List<ByteString> batch = List.of();
+    /** Its remaining events of the revision at the cursor, if a pass has left them in the store. It is late as long as it has these. */
+    private Optional<StoredEvents> stored = Optional.empty();
 
     Watcher(ClientStream stream, WatcherSpec spec, SyncedWatchers group) {
         super(spec.range());
@@ -83,6 +87,14 @@ final class Watcher extends WatcherIndex.Entry {
 
     void historic(boolean startsInThePast) {
         historic = startsInThePast;
+    }
+
+    Optional<StoredEvents> stored() {
+        return stored;
+    }
+
+    void stored(Optional<StoredEvents> next) {
+        stored = next;
     }
 
     boolean late() {

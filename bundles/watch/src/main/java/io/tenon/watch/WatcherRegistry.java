@@ -81,6 +81,7 @@ final class WatcherRegistry {
     Watcher adopt(ClientStream stream, WatchHandover.ParkedWatcher parked) {
         Watcher watcher = add(stream, parked.spec());
         watcher.historic(parked.historic());
+        watcher.stored(parked.stored());
         settle(watcher, parked.cursor());
         return watcher;
     }
@@ -127,7 +128,7 @@ final class WatcherRegistry {
 
     /** Puts a watcher that is nowhere and has all events below this revision into its group, or behind it. */
     void settle(Watcher watcher, long nextRevision) {
-        if (!watcher.group().admit(watcher, nextRevision)) {
+        if (watcher.stored().isPresent() || !watcher.group().admit(watcher, nextRevision)) {
             watcher.place(Place.NOWHERE, nextRevision);
             catchUp.add(watcher);
         }

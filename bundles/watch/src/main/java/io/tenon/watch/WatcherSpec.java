@@ -35,6 +35,18 @@ record WatcherSpec(long id, KeyRange range, long startRevision, Set<Trait> trait
         return new WatcherSpec(id, KeyRange.of(request.getKey(), request.getRangeEnd()), request.getStartRevision(), traits);
     }
 
+    /** The part of the request that selects the events, and their content. */
+    WatchCreateRequest selection() {
+        WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder().setKey(range.from()).setRangeEnd(range.to()).setPrevKv(has(Trait.PREVIOUS));
+        if (has(Trait.NO_PUT)) {
+            request.addFilters(WatchCreateRequest.FilterType.NOPUT);
+        }
+        if (has(Trait.NO_DELETE)) {
+            request.addFilters(WatchCreateRequest.FilterType.NODELETE);
+        }
+        return request.build();
+    }
+
     /** Of a watcher, with its keys. */
     int heapBytes() {
         return WatchLimits.WATCHER_BYTES + range.from().size() + range.to().size();

@@ -23,6 +23,7 @@ final class FakeKeyspace implements KeyHistory {
     private boolean away;
     private int reads;
     private int lookups;
+    private int maxPageChanges = Integer.MAX_VALUE;
 
     /** One operation of a transaction; an empty value deletes. */
     record Op(String key, Optional<String> value) {
@@ -45,7 +46,7 @@ final class FakeKeyspace implements KeyHistory {
         if (changes.isEmpty()) {
             return Optional.empty();
         }
-        Revision added = new Revision(revision, List.copyOf(changes));
+        Revision added = new Revision(revision, 0, List.copyOf(changes));
         revisions.add(added);
         return Optional.of(added);
     }
@@ -86,6 +87,10 @@ final class FakeKeyspace implements KeyHistory {
         if (away) {
             throw Refusals.REQUEST_TIMED_OUT.asException();
         }
+    }
+
+    void maxPageChanges(int count) {
+        maxPageChanges = count;
     }
 
     void compact(long revision) {
@@ -135,24 +140,30 @@ final class FakeKeyspace implements KeyHistory {
     }
 
     @Override
-    public Page read(long fromRevision, int mostRevisions, long mostBytes) {
+    public Page read(Place from, int mostRevisions, long mostBytes) {
         checkHere();
         reads++;
-        if (fromRevision < compacted) {
+        if (from.revision() < compacted) {
             throw Refusals.COMPACTED.asException();
         }
-        long end = Math.min(published + 1, Math.max(fromRevision, FIRST + 1) + mostRevisions);
+        long end = Math.min(published + 1, Math.max(from.revision(), FIRST + 1) + mostRevisions);
         List<Revision> read = new ArrayList<>();
         long bytes = 0;
-        for (Revision revision : between(fromRevision, end)) {
-            if (!read.isEmpty() && bytes >= mostBytes) {
-                break;
+        int count = 0;
+        for (Revision revision : between(from.revision(), end)) {
+            int first = revision.revision() == from.revision() ? (int) from.sub() : 0;
+            int sub = first;
+            for (; sub < revision.changes().size() && bytes < mostBytes && count < maxPageChanges; sub++, count++) {
+                bytes += revision.changes().get(sub).kv().size();
             }
-            read.add(revision);
-            bytes += revision.changes().stream().mapToLong(change -> change.kv().size()).sum();
+            if (sub > first) {
+                read.add(new Revision(revision.revision(), first, revision.changes().subList(first, sub)));
+            }
+            if (sub < revision.changes().size()) {
+                return new Page(read, new Place(revision.revision(), sub), published);
+            }
         }
-        long next = read.isEmpty() ? end : read.getLast().revision() + 1;
-        return new Page(List.copyOf(read), next, published);
+        return new Page(read, Place.of(end), published);
     }
 
     @Override

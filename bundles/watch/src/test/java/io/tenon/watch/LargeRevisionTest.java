@@ -1,74 +1,161 @@
 package io.tenon.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.Refusal;
+import io.tenon.api.watch.StoreReadingSink;
+import io.tenon.api.watch.StoredEvents;
 import io.tenon.api.watch.WatchReply;
-import io.tenon.wire.etcdserverpb.WatchCreateRequest;
-import io.tenon.wire.mvccpb.Event;
+import io.tenon.api.watch.WatchSink;
+import io.tenon.watch.FakeKeyspace.Op;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** One revision deletes half as much again as a response may have in previous values. */
+/** One revision has more changes than the log lists, and more events than a pass holds. */
 class LargeRevisionTest {
-    private static final int KEYS_OF_A_PREFIX = 12;
-    private static final String VALUE = "x".repeat((int) (WatchLimits.MAX_PREVIOUS_BYTES / 16));
-    private static final List<String> KEYS = IntStream.range(0, 2 * KEYS_OF_A_PREFIX).mapToObj(number -> (number % 2 == 0 ? "a/" : "b/") + number).toList();
+    private static final int KEYS = 1000;
+    private static final int MAX_EVENT_BYTES = 16 << 10;
+    private static final String VALUE = "x".repeat(100);
 
-    private final WatchHarness world = new WatchHarness();
+    private final WatchHarness world = new WatchHarness(new WatchHarness.Limits(100, MAX_EVENT_BYTES));
     private final RecordedSink sink = new RecordedSink();
 
-    private void watch(long id, String from, String to, long startRevision) {
-        world.create(world.open(sink), from, more -> more.setWatchId(id).setRangeEnd(ByteString.copyFromUtf8(to)).setPrevKv(true)
-                .setStartRevision(startRevision));
+    /** Takes every response, and reads none. */
+    private static final class ReadingSink implements StoreReadingSink {
+        final List<WatchReply> replies = new ArrayList<>();
+        final List<StoredEvents> stored = new ArrayList<>();
+        boolean hasMemory = true;
+
+        @Override
+        public boolean readsStore() {
+            return true;
+        }
+
+        @Override
+        public boolean offer(WatchReply reply, StoredEvents events) {
+            return hasMemory && stored.add(events);
+        }
+
+        @Override
+        public boolean send(WatchReply reply) {
+            return replies.add(reply);
+        }
+
+        @Override
+        public void end(Refusal refusal) {
+            throw new AssertionError(refusal);
+        }
     }
 
-    private void watchAll(long startRevision) {
-        watch(1, "a", "c", startRevision);
-        watch(2, "a", "b", startRevision);
-        watch(3, "b", "c", startRevision);
-        world.create(world.open(sink), "a", more -> more.setWatchId(4).setRangeEnd(ByteString.copyFromUtf8("c")).setPrevKv(true)
-                .addFilters(WatchCreateRequest.FilterType.NODELETE).setStartRevision(startRevision));
+    private static String key(int number) {
+        return "k" + (KEYS + number);
+    }
+
+    @BeforeEach
+    void fill() {
+        IntStream.range(0, KEYS).forEach(number -> world.put(key(number), VALUE));
+        world.keyspace.maxPageChanges(KEYS / 10);
+    }
+
+    private long watch(WatchSink client, String from, String to) {
+        long stream = world.open(client);
+        world.create(stream, from, more -> more.setRangeEnd(ByteString.copyFromUtf8(to)).setPrevKv(true));
+        world.settle();
+        return stream;
+    }
+
+    private void deleteAll() {
+        world.commit(IntStream.range(0, KEYS).mapToObj(number -> Op.delete(key(number))).toArray(Op[]::new));
+        world.publish();
         world.settle();
     }
 
-    @ParameterizedTest
-    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
-    void onlyWatchersBeyondTheLimitLackValues(boolean late, boolean slowDisk) {
-        world.workers.slowDisk(slowDisk);
-        KEYS.forEach(key -> world.put(key, VALUE));
-        long before = world.keyspace.visible() + 1;
-        if (!late) {
-            watchAll(0);
-        }
-        world.put("a/before", "");
-        world.commit(KEYS.stream().map(FakeKeyspace.Op::delete).toArray(FakeKeyspace.Op[]::new));
-        world.put("a/after", "");
-        if (late) {
-            watchAll(before);
-        }
-        world.settle();
-
-        List<WatchReply> replies = sink.take();
-        assertEquals(List.of("PUT", "24 deleted keys", "PUT"), received(replies, 1));
-        assertEquals(List.of("PUT", "12 deleted values", "PUT"), received(replies, 2));
-        assertEquals(List.of("12 deleted values"), received(replies, 3));
-        assertEquals(List.of("PUT", "PUT"), received(replies, 4));
+    private static int count(List<WatchReply> replies) {
+        return replies.stream().mapToInt(reply -> reply.events().size()).sum();
     }
 
     @Test
-    void valuesBeyondTheLimitAreNotRead() {
-        KEYS.forEach(key -> world.put(key, VALUE));
-        world.commit(KEYS.stream().map(FakeKeyspace.Op::delete).toArray(FakeKeyspace.Op[]::new));
-        world.publish();
-        watch(1, "a", "c", world.keyspace.visible());
+    void watchersOfOtherRangesReadNothing() {
+        watch(sink, "a", key(0));
+        watch(sink, key(KEYS), "\0");
+        watch(sink, "z", "");
+        deleteAll();
+        world.put("z", "");
         world.settle();
-        assertEquals(16, world.keyspace.lookups());
+        assertEquals(2, count(sink.take()));
+        assertEquals(0, world.keyspace.reads());
+    }
+
+    @Test
+    void manyWatchersShareOneReadingAndHoldNoEvent() {
+        ReadingSink reading = new ReadingSink();
+        IntStream.range(0, 100).forEach(number -> watch(reading, key(number), "l"));
+        deleteAll();
+        assertEquals(IntStream.range(0, 100).mapToObj(number -> (long) KEYS - number).toList(), reading.stored.stream().map(StoredEvents::count).toList());
+        assertEquals(0, count(reading.replies));
+        assertEquals(10, world.keyspace.reads());
+        assertTrue(world.keyspace.lookups() < MAX_EVENT_BYTES / VALUE.length(), world.keyspace.lookups() + " values were read");
+    }
+
+    @Test
+    void waitForMemoryDoesNotReadTheRevisionAgain() {
+        ReadingSink reading = new ReadingSink();
+        reading.hasMemory = false;
+        long stream = watch(reading, "k", "l");
+        deleteAll();
+        reading.hasMemory = true;
+        world.engine().writable(stream);
+        world.settle();
+        assertEquals(1, reading.stored.size());
+        assertEquals(10, world.keyspace.reads());
+    }
+
+    @Test
+    void otherSinkGetsSmallFragmentsWithValues() {
+        watch(sink, "k", "l");
+        sink.take();
+        deleteAll();
+        List<WatchReply> replies = sink.take();
+        assertEquals(KEYS, count(replies));
+        for (WatchReply reply : replies) {
+            assertEquals(!reply.equals(replies.getLast()), reply.fragment());
+            assertTrue(reply.events().size() < MAX_EVENT_BYTES / VALUE.length());
+            assertTrue(WatchHarness.response(reply).getEventsList().stream().allMatch(event -> event.getPrevKv().getValue().size() == VALUE.length()));
+        }
+    }
+
+    @Test
+    void compactionBetweenFragmentsCancelsTheWatcher() {
+        long stream = watch(sink, "k", "l");
+        sink.slow(true);
+        deleteAll();
+        assertTrue(sink.take().getLast().fragment());
+        world.put("z", "");
+        world.keyspace.compact(world.keyspace.visible());
+        sink.slow(false);
+        world.engine().writable(stream);
+        world.settle();
+        assertEquals(List.of(world.keyspace.visible()), sink.take().stream().map(WatchReply::compactRevision).toList());
+    }
+
+    @Test
+    void syncedWatchersDoNotEachListManyEvents() {
+        WatchHarness listing = new WatchHarness();
+        ReadingSink reading = new ReadingSink();
+        int watchers = 2 * WatchLimits.MAX_SYNCED_EVENTS / KEYS;
+        IntStream.range(0, watchers).forEach(_ -> listing.create(listing.open(reading), "k", more -> more.setRangeEnd(ByteString.copyFromUtf8("l"))));
+        listing.settle();
+        listing.commit(IntStream.range(0, KEYS).mapToObj(number -> Op.put(key(number), "")).toArray(Op[]::new));
+        listing.publish();
+        listing.loops.step();
+        assertTrue(count(reading.replies) <= WatchLimits.MAX_SYNCED_EVENTS);
+        listing.settle();
+        assertEquals((long) watchers * KEYS, count(reading.replies) + reading.stored.stream().mapToLong(StoredEvents::count).sum());
     }
 
     @Test
@@ -82,32 +169,10 @@ class LargeRevisionTest {
         world.settle();
         world.engine().writable(stream); // now the watcher is late
         world.settle();
-        assertEquals(List.of(), received(sink.take(), 1));
+        assertEquals(0, count(sink.take()));
         sink.hasMemory = true;
         world.engine().writable(stream);
         world.settle();
-        assertEquals(List.of("PUT", "PUT"), received(sink.take(), 1));
-    }
-
-    /** Only a deletion begins with the field of its type. */
-    private static boolean isDeletion(ByteString event) {
-        return event.byteAt(0) == Event.TYPE_FIELD_NUMBER << 3;
-    }
-
-    private static List<String> received(List<WatchReply> replies, long id) {
-        List<String> seen = new ArrayList<>();
-        for (WatchReply reply : replies.stream().filter(one -> one.watchId() == id).toList()) {
-            long deleted = reply.events().stream().filter(LargeRevisionTest::isDeletion).count();
-            long values = reply.events().stream().filter(event -> event.size() > VALUE.length()).count();
-            seen.addAll(Collections.nCopies(reply.events().size() - (int) deleted, "PUT"));
-            if (deleted > 0) {
-                assertEquals(reply.prevKvOmitted() ? 0 : deleted, values);
-                seen.add(deleted + (reply.prevKvOmitted() ? " deleted keys" : " deleted values"));
-            }
-            if (reply.kind() == WatchReply.Kind.CANCELED) {
-                seen.add("cancelled");
-            }
-        }
-        return seen;
+        assertEquals(2, count(sink.take()));
     }
 }

@@ -3,9 +3,11 @@ package io.tenon.watch;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.Refusal;
+import io.tenon.api.RefusedException;
 import io.tenon.api.kv.KeyHistory.Revision;
+import io.tenon.api.watch.StoreReadingSink;
+import io.tenon.api.watch.StoredEvents;
 import io.tenon.api.watch.WatchReply;
-import io.tenon.api.watch.WatchSink;
 import io.tenon.spi.state.Change;
 import io.tenon.wire.etcdserverpb.WatchCreateRequest;
 import io.tenon.wire.etcdserverpb.WatchCreateRequest.FilterType;
@@ -22,15 +24,18 @@ import java.util.function.BooleanSupplier;
 
 /**
  * A client that knows, slowly and obviously, which events it must get: for each of its watchers every wanted change of the keyspace from its
- * start on, in order, once, whole revisions at a time. Every reply is checked as it comes.
+ * start on, in order, once, whole revisions at a time unless a reply is a fragment. Every reply is checked as it comes.
  */
-final class ModelSink implements WatchSink {
+final class ModelSink implements StoreReadingSink {
     private final FakeKeyspace keyspace;
     private final BooleanSupplier tooSlow;
     private final Map<Long, Told> watchers = new LinkedHashMap<>();
     /** Creates that are not answered yet, in order. */
     private final Queue<WatchCreateRequest> asked = new ArrayDeque<>();
+    private final boolean readsStore;
     private boolean full;
+    private int stored;
+    private int fragments;
     private boolean closed;
     private int events;
     private int progress;
@@ -42,6 +47,7 @@ final class ModelSink implements WatchSink {
         final WatchCreateRequest request;
         /** All events below this revision were sent. */
         long next;
+        final List<Event> fragments = new ArrayList<>();
 
         Told(WatchCreateRequest request, long next) {
             this.request = request;
@@ -49,7 +55,8 @@ final class ModelSink implements WatchSink {
         }
     }
 
-    ModelSink(FakeKeyspace keyspace, BooleanSupplier tooSlow) {
+    ModelSink(FakeKeyspace keyspace, BooleanSupplier tooSlow, boolean readsStore) {
+        this.readsStore = readsStore;
         this.keyspace = keyspace;
         this.tooSlow = tooSlow;
     }
@@ -84,6 +91,38 @@ final class ModelSink implements WatchSink {
 
     int compacted() {
         return compacted;
+    }
+
+    int stored() {
+        return stored;
+    }
+
+    int fragments() {
+        return fragments;
+    }
+
+    @Override
+    public boolean readsStore() {
+        return readsStore;
+    }
+
+    /** Reads the events at once. Like a client that resumes, it declines those that it cannot read. */
+    @Override
+    public boolean offer(WatchReply reply, StoredEvents events) {
+        check(readsStore && !full && reply.events().isEmpty(), "offer", reply);
+        List<ByteString> read = new ArrayList<>();
+        try {
+            events.read(keyspace).forEachRemaining(read::add);
+        } catch (RefusedException awayOrCompacted) {
+            read.clear();
+        }
+        boolean takes = !read.isEmpty() && !tooSlow.getAsBoolean();
+        if (takes) {
+            stored++;
+            send(new WatchReply(reply.header(), reply.watchId(), reply.kind(), 0, "", read, reply.fragmentAllowed()));
+        }
+        full = true;
+        return takes;
     }
 
     @Override
@@ -132,8 +171,15 @@ final class ModelSink implements WatchSink {
     private void events(WatchReply reply) {
         Told told = watchers.get(reply.watchId());
         check(told != null, "unknown watcher", reply);
-        List<Event> got = reply.events().stream().map(ModelSink::parse).toList();
-        check(!got.isEmpty(), "no events", reply);
+        check(!reply.events().isEmpty(), "no events", reply);
+        reply.events().forEach(event -> told.fragments.add(parse(event)));
+        if (reply.fragment()) {
+            check(!readsStore, "fragment", reply);
+            fragments++;
+            return;
+        }
+        List<Event> got = List.copyOf(told.fragments);
+        told.fragments.clear();
         long last = got.getLast().getKv().getModRevision();
         check(last <= reply.header().getRevision() && reply.header().getRevision() <= keyspace.visible(), "header", reply);
         List<Event> expected = expected(told, last + 1);

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.watch.WatchSink;
 import io.tenon.spi.state.Handover;
 import io.tenon.watch.FakeKeyspace.Op;
+import io.tenon.watch.WatchHarness.Limits;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
 import io.tenon.wire.etcdserverpb.WatchCreateRequest;
 import io.tenon.wire.etcdserverpb.WatchCreateRequest.FilterType;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Random clients, loads, compactions and hand-overs; each client checks its events against the slow obvious answer. */
@@ -24,13 +26,26 @@ class RandomHistoriesTest {
     private long told;
     private long progressed;
     private long compacted;
+    private long stored;
+    private long fragments;
 
     @Test
     void everyWatcherGetsEachEventOnceInOrder() {
+        run(STEPS, _ -> Limits.USUAL);
+    }
+
+    @Test
+    void sameHoldsIfRevisionsExceedTheMemory() {
+        // Watchers are late more often, and then get no progress, so the histories are longer.
+        run(2 * STEPS, random -> new Limits(random.nextInt(1, 4), 1L << random.nextInt(11)));
+        assertTrue(stored > SEEDS && fragments > SEEDS, stored + " responses from the store, " + fragments + " fragments");
+    }
+
+    private void run(int steps, Function<SplittableRandom, Limits> limits) {
         long first = Long.getLong("watch.seed", 1);
         for (long seed = first; seed < first + SEEDS; seed++) {
             try {
-                new History(seed).run();
+                new History(seed, limits).run(steps);
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("seed " + seed, e);
             }
@@ -47,15 +62,16 @@ class RandomHistoriesTest {
         /** How likely a client is too slow after a reply, in percent. */
         final int slowPercent;
 
-        History(long seed) {
+        History(long seed, Function<SplittableRandom, Limits> limits) {
             random = new SplittableRandom(seed);
             slowPercent = random.nextInt(3) == 0 ? 0 : random.nextInt(60);
-            world = new WatchHarness(ResponseHeader.getDefaultInstance(), 1 << random.nextInt(3, 10));
+            world = new WatchHarness(ResponseHeader.getDefaultInstance(), 1 << random.nextInt(3, 10), limits.apply(random));
+            world.keyspace.maxPageChanges(1 << random.nextInt(12));
             world.workers.slowDisk(seed % 2 == 0);
         }
 
-        void run() {
-            for (int i = 0; i < STEPS; i++) {
+        void run(int steps) {
+            for (int i = 0; i < steps; i++) {
                 act();
             }
             world.workers.full(false);
@@ -80,6 +96,8 @@ class RandomHistoriesTest {
             told += sink.events();
             progressed += sink.progress();
             compacted += sink.compacted();
+            stored += sink.stored();
+            fragments += sink.fragments();
         }
 
         void act() {
@@ -134,7 +152,7 @@ class RandomHistoriesTest {
         }
 
         void open() {
-            ModelSink sink = new ModelSink(world.keyspace, () -> random.nextInt(100) < slowPercent);
+            ModelSink sink = new ModelSink(world.keyspace, () -> random.nextInt(100) < slowPercent, random.nextBoolean());
             sinks.put(world.open(sink), sink);
         }
 

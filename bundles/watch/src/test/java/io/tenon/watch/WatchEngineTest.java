@@ -61,7 +61,7 @@ class WatchEngineTest {
 
     @Test
     void largeValuesArriveWhole() {
-        String large = "x".repeat(3 * WatchLimits.MOST_COPIED_EVENT_BYTES);
+        String large = "x".repeat(12 << 10);
         world.create(stream, "a", more -> more.setPrevKv(true).setFragment(true));
         world.put("a", large);
         world.settle();

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.api.watch.WatchReply;
 import io.tenon.api.watch.WatchSink;
+import io.tenon.spi.state.Change;
 import io.tenon.testkit.ManualLoopHost;
 import io.tenon.testkit.state.ImmediateProposals;
 import io.tenon.testkit.state.ManualWorkerPool;
@@ -24,16 +25,31 @@ final class WatchHarness {
     final ManualWorkerPool workers = new ManualWorkerPool();
     private final Proposals proposals;
     private final int mostLogged;
+    private final Limits limits;
     private WatchComponent engine;
     private EventLog log;
     private long lastStream;
 
+    /** @param maxListedChanges a revision with more is announced without them */
+    record Limits(int maxListedChanges, long maxEventBytes) {
+        static final Limits USUAL = new Limits(Integer.MAX_VALUE, WatchLimits.MAX_EVENT_BYTES);
+    }
+
     WatchHarness() {
-        this(ResponseHeader.newBuilder().setClusterId(1).setMemberId(2).setRaftTerm(3).build(), 1 << 10);
+        this(Limits.USUAL);
+    }
+
+    WatchHarness(Limits limits) {
+        this(ResponseHeader.newBuilder().setClusterId(1).setMemberId(2).setRaftTerm(3).build(), 1 << 10, limits);
     }
 
     /** @param mostLogged revisions the event log keeps */
     WatchHarness(ResponseHeader ids, int mostLogged) {
+        this(ids, mostLogged, Limits.USUAL);
+    }
+
+    WatchHarness(ResponseHeader ids, int mostLogged, Limits limits) {
+        this.limits = limits;
         proposals = headers(ids);
         this.mostLogged = mostLogged;
         // The test decides when previous values arrive.
@@ -55,7 +71,8 @@ final class WatchHarness {
         log = new EventLog(mostLogged, 1 << 24);
         WatchReplies replies = new WatchReplies(proposals);
         ProgressTimer timer = new ProgressTimer(replies, PROGRESS_INTERVAL, 7);
-        return new WatchComponent(log, new WatchShard(new HistoryAccess(log, keyspace, new BlockingTasks(workers)), replies, timer), loops);
+        HistoryAccess past = new HistoryAccess(log, keyspace, new BlockingTasks(workers), limits.maxEventBytes);
+        return new WatchComponent(log, new WatchShard(past, replies, timer), loops);
     }
 
     /** The log of the newest engine. */
@@ -86,7 +103,14 @@ final class WatchHarness {
 
     /** Applies one revision that readers do not see yet. */
     void commit(Op... ops) {
-        keyspace.commit(List.of(ops)).ifPresent(revision -> engine.changed(revision.revision(), revision.changes()));
+        keyspace.commit(List.of(ops)).ifPresent(revision -> {
+            if (revision.changes().size() <= limits.maxListedChanges) {
+                engine.changed(revision.revision(), revision.changes());
+            } else {
+                List<ByteString> keys = revision.changes().stream().map(Change::key).sorted(ByteString.unsignedLexicographicalComparator()).toList();
+                engine.changedMany(revision.revision(), keys.getFirst(), keys.getLast());
+            }
+        });
     }
 
     void publish() {

@@ -207,13 +207,13 @@ class WatchThreadsTest {
         }
 
         @Override
-        public Page read(long fromRevision, int mostRevisions, long mostBytes) {
+        public Page read(Place from, int mostRevisions, long mostBytes) {
             long current = published.get();
             List<Revision> revisions = new ArrayList<>();
-            for (long revision = fromRevision; revision <= current && revisions.size() < mostRevisions; revision++) {
-                revisions.add(new Revision(revision, List.of(changes[(int) revision])));
+            for (long revision = from.revision(); revision <= current && revisions.size() < mostRevisions; revision++) {
+                revisions.add(new Revision(revision, 0, List.of(changes[(int) revision])));
             }
-            return new Page(revisions, fromRevision + revisions.size(), current);
+            return new Page(revisions, Place.of(from.revision() + revisions.size()), current);
         }
 
         @Override

@@ -32,7 +32,7 @@ final class ObservedWatchers {
     }
 
     /** A response of the engine is being sent. */
-    void onReply(WatchReply reply, long sizeBytes) {
+    void onReply(WatchReply reply, int eventCount, long sizeBytes) {
         switch (reply.kind()) {
             case CREATED -> Optional.ofNullable(unanswered.poll()).ifPresent(creation -> {
                 creators.put(reply.watchId(), creation.call());
@@ -44,7 +44,7 @@ final class ObservedWatchers {
             case EVENTS -> {
                 ClientCall creator = filters.hasFilters() ? creators.get(reply.watchId()) : null;
                 if (creator != null) {
-                    filters.reportEvents(creator, reply.events().size(), sizeBytes);
+                    filters.reportEvents(creator, eventCount, sizeBytes);
                 }
             }
             case PROGRESS -> { }

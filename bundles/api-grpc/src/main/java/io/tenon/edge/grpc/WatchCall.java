@@ -13,8 +13,9 @@ import io.tenon.api.StatusCode;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.call.CallOutcome;
 import io.tenon.api.kv.KeyHistory;
+import io.tenon.api.watch.StoreReadingSink;
+import io.tenon.api.watch.StoredEvents;
 import io.tenon.api.watch.WatchReply;
-import io.tenon.api.watch.WatchSink;
 import io.tenon.api.watch.WatchStream;
 import io.tenon.edge.grpc.call.CallServices;
 import io.tenon.edge.grpc.call.EventLoopQueue;
@@ -50,7 +51,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Large responses are sent in pieces, and count in {@link WatchMemory}. So do all responses in JSON, because the gateway could only refuse a whole message.
  */
-final class WatchCall extends StreamCall<WatchRequest> implements WatchSink, WatchMemory.Holder {
+final class WatchCall extends StreamCall<WatchRequest> implements StoreReadingSink, WatchMemory.Holder {
     private static final Logger LOG = LoggerFactory.getLogger(WatchCall.class);
     private static final long QUEUED_LIMIT_BYTES = 256 << 10;
     /** A larger response is sent in pieces. */
@@ -187,13 +188,16 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink, Wat
 
     @Override
     public boolean hasMemoryFor(WatchReply reply) {
-        Optional<WatchMemory.Demand> demand = demand(reply);
-        if (demand.isEmpty() || hasEnded()) {
+        return demand(reply).map(this::reserve).orElse(true);
+    }
+
+    private boolean reserve(WatchMemory.Demand demand) {
+        if (hasEnded()) {
             return true;
         }
         // Set first, because another thread may call onMemory before admit has returned.
         awaitsMemory = true;
-        if (!memory.admit(this, demand.get())) {
+        if (!memory.admit(this, demand)) {
             if (hasEnded()) {
                 memory.forget(this);
             }
@@ -209,13 +213,31 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink, Wat
         for (ByteString event : reply.events()) {
             eventBytes += event.size();
         }
-        if (outlet.isEmpty() || (eventBytes < maxWholeBytes && !reply.prevKvOmitted())) {
+        if (outlet.isEmpty() || eventBytes < maxWholeBytes) {
             return Optional.empty();
         }
-        // A previous value is smaller than a fragment.
-        long ownBytes = reply.prevKvOmitted() ? fragmentLimitBytes + (long) Integer.BYTES * reply.events().size() : Math.min(eventBytes, MAX_WHOLE_BYTES);
+        long ownBytes = Math.min(eventBytes, MAX_WHOLE_BYTES);
         return Optional.of(new WatchMemory.Demand(reply.events().isEmpty() ? reply : reply.events().getFirst(),
                 eventBytes + (long) EVENT_OVERHEAD_BYTES * reply.events().size(), ownBytes + RESPONSE_OVERHEAD_BYTES));
+    }
+
+    /** The stream holds one event at a time, and a page of changes. A value and its page are smaller than a fragment, and so is a previous value. */
+    private WatchMemory.Demand demand(StoredEvents events) {
+        return new WatchMemory.Demand(events, 0, (events.selection().getPrevKv() ? 2L : 1L) * fragmentLimitBytes);
+    }
+
+    @Override
+    public boolean readsStore() {
+        return outlet.isPresent();
+    }
+
+    @Override
+    public boolean offer(WatchReply reply, StoredEvents events) {
+        if (!reserve(demand(events))) {
+            return false;
+        }
+        enqueue(new Sending(reply, Optional.of(events), Source.ENGINE));
+        return true;
     }
 
     @Override
@@ -256,7 +278,10 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink, Wat
     }
 
     private boolean enqueue(WatchReply reply, Source source) {
-        var sending = new Sending(reply, source);
+        return enqueue(new Sending(reply, Optional.empty(), source));
+    }
+
+    private boolean enqueue(Sending sending) {
         boolean writable = queuedBytes.addAndGet(sending.queueBytes) < QUEUED_LIMIT_BYTES && transportIsReady;
         if (!writable) {
             writableOwed = true;
@@ -304,8 +329,8 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink, Wat
     private final class Sending extends EventLoopQueue.Task.Linked implements WatchPieceSender.Listener {
         private final WatchReply reply;
         private final Source source;
-        private final ResponseEvents events;
-        /** Without the previous values that the engine has omitted. */
+        private final Optional<StoredEvents> stored;
+        /** Without the events that are in the store. */
         private final List<WatchResponseWriter> parts;
         private final long sizeBytes;
         /** Present if the response is sent in pieces. */
@@ -315,19 +340,19 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink, Wat
         private Optional<WatchPieceSender> sender = Optional.empty();
         private long startNanos;
 
-        Sending(WatchReply reply, Source source) {
+        Sending(WatchReply reply, Optional<StoredEvents> stored, Source source) {
             this.reply = reply;
             this.source = source;
-            events = new ResponseEvents(reply, history);
-            parts = WatchResponseWriter.of(reply, events, fragmentLimitBytes);
+            this.stored = stored;
+            parts = WatchResponseWriter.of(reply, fragmentLimitBytes);
             long size = 0;
             for (WatchResponseWriter part : parts) {
                 size += part.sizeBytes();
             }
             this.sizeBytes = size;
-            share = demand(reply).map(demand -> memory.take(WatchCall.this, demand));
+            share = (stored.isPresent() ? Optional.of(demand(stored.get())) : demand(reply)).map(demand -> memory.take(WatchCall.this, demand));
             // Whole responses are not counted, so they must not pile up behind one in pieces.
-            queueBytes = share.isEmpty() ? size : maxWholeBytes > 0 ? QUEUED_LIMIT_BYTES : size + RESPONSE_OVERHEAD_BYTES;
+            queueBytes = share.isEmpty() ? size : maxWholeBytes > 0 || stored.isPresent() ? QUEUED_LIMIT_BYTES : size + RESPONSE_OVERHEAD_BYTES;
         }
 
         @Override
@@ -361,7 +386,9 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink, Wat
                 observe(sizeBytes);
             }
             sendHeaders();
-            sender = Optional.of(new WatchPieceSender(reply, events, outlet.orElseThrow(), this));
+            int maxMessageBytes = reply.fragmentAllowed() ? fragmentLimitBytes : StoredResponse.MAX_MESSAGE_BYTES;
+            Optional<StoredResponse> fromStore = stored.map(events -> new StoredResponse(reply, events, history, maxMessageBytes));
+            sender = Optional.of(new WatchPieceSender(reply, fromStore, outlet.orElseThrow(), this));
             sender.get().advance();
         }
 
@@ -387,13 +414,17 @@ final class WatchCall extends StreamCall<WatchRequest> implements WatchSink, Wat
 
         private void observe(long sentBytes) {
             if (source == Source.ENGINE) {
-                watchers.onReply(reply, sentBytes);
+                watchers.onReply(reply, eventCount(), sentBytes);
             }
+        }
+
+        private int eventCount() {
+            return stored.isPresent() ? Math.toIntExact(stored.get().count()) : reply.events().size();
         }
 
         private void finish() {
             drop();
-            calls.times().sent(reply, startNanos);
+            calls.times().sent(reply, eventCount(), startNanos);
             onReady();
         }
     }

@@ -30,13 +30,13 @@ final class WatchPieceSender {
     private static final Logger LOG = LoggerFactory.getLogger(WatchPieceSender.class);
 
     private final WatchReply reply;
-    private final ResponseEvents events;
+    /** Has further messages, if the events are in the store. */
+    private final Optional<StoredResponse> stored;
     private final Outlet outlet;
     private final Listener listener;
     /** The messages that have not begun. */
     private final Queue<WatchResponseWriter> messages = new ArrayDeque<>(1);
     private final TakenCallback taken = new TakenCallback(this);
-    private boolean planned;
     /** True if the transport has measured the first of {@link #messages}. */
     private boolean measuredByTransport;
     private Optional<WatchResponseWriter.Pieces> current = Optional.empty();
@@ -66,28 +66,20 @@ final class WatchPieceSender {
         Runnable run() throws IOException;
     }
 
-    WatchPieceSender(WatchReply reply, ResponseEvents events, Outlet outlet, Listener listener) {
+    WatchPieceSender(WatchReply reply, Optional<StoredResponse> stored, Outlet outlet, Listener listener) {
         this.reply = reply;
-        this.events = events;
+        this.stored = stored;
         this.outlet = outlet;
         this.listener = listener;
+        if (stored.isEmpty()) {
+            messages.addAll(WatchResponseWriter.of(reply, outlet.fragmentLimitBytes));
+        }
     }
 
     /** Begins or continues to send. */
     void advance() {
         if (ended || reading || untaken == MAX_UNTAKEN) {
             return;
-        }
-        if (!events.isMeasured()) {
-            read(() -> {
-                events.measureSome();
-                return () -> { };
-            });
-            return;
-        }
-        if (!planned) {
-            planned = true;
-            messages.addAll(WatchResponseWriter.of(reply, events, outlet.fragmentLimitBytes));
         }
         if (current.filter(WatchResponseWriter.Pieces::hasNext).isPresent()) {
             WatchResponseWriter.Pieces pieces = current.get();
@@ -98,6 +90,12 @@ final class WatchPieceSender {
         } else if (!messages.isEmpty()) {
             beginMessage();
             advance();
+        } else if (stored.filter(StoredResponse::hasNext).isPresent()) {
+            current = Optional.empty();
+            read(() -> {
+                Optional<WatchResponseWriter> measured = stored.get().measureSome();
+                return () -> measured.ifPresent(messages::add);
+            });
         } else if (untaken == 0) {
             ended = true;
             listener.onSent(sentBytes);
@@ -137,7 +135,7 @@ final class WatchPieceSender {
     }
 
     private void read(Read read) {
-        if (!events.readsStore()) {
+        if (stored.isEmpty()) {
             proceed(outcome(read));
             return;
         }
@@ -160,7 +158,9 @@ final class WatchPieceSender {
     private Runnable outcome(Read read) {
         try {
             return read.run();
-        } catch (RefusedException | EngineClosedException away) {
+        } catch (RefusedException refused) {
+            return () -> fail(StoredResponse.status(refused.refusal()));
+        } catch (EngineClosedException away) {
             return () -> fail(Refusals.SERVER_STOPPED);
         } catch (IOException | RuntimeException failure) {
             LOG.error("cannot read the events of a watch response revision={}", reply.header().getRevision(), failure);

@@ -3,61 +3,71 @@ package io.tenon.edge.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import io.tenon.api.watch.WatchReply;
 import io.tenon.edge.grpc.call.ResponseWriter;
 import io.tenon.wire.etcdserverpb.WatchResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
-/** A WatchResponse, or a part of one, written from event bytes that all watchers of the change share. */
+/** A WatchResponse, or a part of one, written from event bytes that all watchers of the change share, or that are read from the store. */
 public final class WatchResponseWriter extends ResponseWriter {
+    /** No version of {@code WatchResponse} has this field, and its tag is one byte. */
+    private static final int PADDING_FIELD_NUMBER = 15;
+    /** A field of up to this size, with its tag, needs one byte for its length. */
+    private static final int MAX_PADDING_BYTES = 128;
+    /** The tag and the length of a field. */
+    private static final int MAX_HEAD_BYTES = 6;
 
     /** Whether more parts of the same response follow. */
-    private enum Part { LAST, FRAGMENT }
+    enum Part { LAST, FRAGMENT }
 
     private final WatchReply reply;
-    private final ResponseEvents events;
-    private final int from;
-    private final int to;
+    private final Iterable<ByteString> events;
     private final Part part;
     private final int sizeBytes;
 
-    /** Writes the events {@code [from, to)}. */
-    private WatchResponseWriter(WatchReply reply, ResponseEvents events, int from, int to) {
+    /** @param eventsBytes the sum of {@link #eventSize}. For {@link #pieces}, events may have lost their previous values since they were measured */
+    WatchResponseWriter(WatchReply reply, Iterable<ByteString> events, long eventsBytes, Part part) {
         this.reply = reply;
         this.events = events;
-        this.from = from;
-        this.to = to;
-        part = to < events.count() ? Part.FRAGMENT : Part.LAST;
-        // A message beyond gRPC's limit fails at its client. An exception here would end the loop of the watch engine.
-        sizeBytes = (int) Math.min(frameSize(reply, part) + eventsSize(events, from, to), Integer.MAX_VALUE);
+        this.part = part;
+        sizeBytes = Math.toIntExact(frameSize(reply, part) + eventsBytes);
     }
 
-    /** Builds the response; in parts if the watcher allows it and the whole would reach the limit. */
-    static List<WatchResponseWriter> of(WatchReply reply, ResponseEvents events, int limitBytes) {
-        boolean whole = !reply.fragmentAllowed() || events.count() < 2 || frameSize(reply, Part.LAST) + eventsSize(events, 0, events.count()) < limitBytes;
-        return whole ? List.of(new WatchResponseWriter(reply, events, 0, events.count())) : split(reply, events, limitBytes);
+    /** Builds the response from its own events; in parts if the watcher allows it and the whole would reach the limit. */
+    static List<WatchResponseWriter> of(WatchReply reply, int limitBytes) {
+        long eventsBytes = 0;
+        for (ByteString event : reply.events()) {
+            eventsBytes += eventSize(event);
+        }
+        boolean whole = !reply.fragmentAllowed() || reply.events().size() < 2 || frameSize(reply, Part.LAST) + eventsBytes < limitBytes;
+        return whole ? List.of(new WatchResponseWriter(reply, reply.events(), eventsBytes, Part.LAST)) : split(reply, limitBytes);
     }
 
     /** Fills each part with events up to the limit, but with at least one. */
-    private static List<WatchResponseWriter> split(WatchReply reply, ResponseEvents events, int limitBytes) {
+    private static List<WatchResponseWriter> split(WatchReply reply, int limitBytes) {
+        List<ByteString> events = reply.events();
+        int frameBytes = frameSize(reply, Part.FRAGMENT);
         var parts = new ArrayList<WatchResponseWriter>();
         int from = 0;
-        while (from < events.count()) {
-            long size = (long) frameSize(reply, Part.FRAGMENT) + eventSize(events, from);
+        while (from < events.size()) {
+            long size = eventSize(events.get(from));
             int to = from + 1;
-            while (to < events.count() && size + eventSize(events, to) < limitBytes) {
-                size += eventSize(events, to++);
+            while (to < events.size() && frameBytes + size + eventSize(events.get(to)) < limitBytes) {
+                size += eventSize(events.get(to++));
             }
-            parts.add(new WatchResponseWriter(reply, events, from, to));
+            parts.add(new WatchResponseWriter(reply, events.subList(from, to), size, to < events.size() ? Part.FRAGMENT : Part.LAST));
             from = to;
         }
-        return parts;
+        return List.copyOf(parts);
     }
 
-    private static int frameSize(WatchReply reply, Part part) {
+    /** The size of a message without its events. */
+    static int frameSize(WatchReply reply, Part part) {
         int size = CodedOutputStream.computeMessageSize(WatchResponse.HEADER_FIELD_NUMBER, reply.header());
         size += reply.watchId() == 0 ? 0 : CodedOutputStream.computeInt64Size(WatchResponse.WATCH_ID_FIELD_NUMBER, reply.watchId());
         size += isCreated(reply) ? CodedOutputStream.computeBoolSize(WatchResponse.CREATED_FIELD_NUMBER, true) : 0;
@@ -70,17 +80,9 @@ public final class WatchResponseWriter extends ResponseWriter {
         return size;
     }
 
-    private static long eventsSize(ResponseEvents events, int from, int to) {
-        long size = 0;
-        for (int index = from; index < to; index++) {
-            size += eventSize(events, index);
-        }
-        return size;
-    }
-
-    private static int eventSize(ResponseEvents events, int index) {
-        int size = events.sizeBytes(index);
-        return CodedOutputStream.computeTagSize(WatchResponse.EVENTS_FIELD_NUMBER) + CodedOutputStream.computeUInt32SizeNoTag(size) + size;
+    /** The size of an event within a message. */
+    static int eventSize(ByteString event) {
+        return CodedOutputStream.computeBytesSize(WatchResponse.EVENTS_FIELD_NUMBER, event);
     }
 
     private static boolean isCreated(WatchReply reply) {
@@ -105,8 +107,8 @@ public final class WatchResponseWriter extends ResponseWriter {
     @Override
     public void writeTo(CodedOutputStream out) throws IOException {
         writeFrame(out);
-        for (int index = from; index < to; index++) {
-            out.writeBytes(WatchResponse.EVENTS_FIELD_NUMBER, events.get(index));
+        for (ByteString event : events) {
+            out.writeBytes(WatchResponse.EVENTS_FIELD_NUMBER, event);
         }
     }
 
@@ -140,7 +142,7 @@ public final class WatchResponseWriter extends ResponseWriter {
     /** Copies the message piece by piece, so that a piece that a client does not read keeps no event in memory. */
     final class Pieces {
         private int unreadBytes = sizeBytes;
-        private int nextEvent = from;
+        private final Iterator<ByteString> unreadEvents = events.iterator();
         /** The unread part of the fields before the events, or of the current event. */
         private ByteString rest = ByteString.EMPTY;
 
@@ -157,15 +159,38 @@ public final class WatchResponseWriter extends ResponseWriter {
             ByteBuffer piece = ByteBuffer.allocate(Math.min(maxBytes, unreadBytes));
             while (piece.hasRemaining()) {
                 if (rest.isEmpty()) {
-                    ByteString event = events.get(nextEvent++);
-                    rest = ResponseEvents.head(WatchResponse.EVENTS_FIELD_NUMBER, event.size()).concat(event);
+                    rest = nextField(unreadBytes - piece.position());
                 }
                 int count = Math.min(piece.remaining(), rest.size());
                 rest.substring(0, count).copyTo(piece);
                 rest = rest.substring(count);
             }
             unreadBytes -= piece.capacity();
+            if (!hasNext() && (!rest.isEmpty() || unreadEvents.hasNext())) {
+                throw new IOException("the events are longer than when they were measured");
+            }
             return UnsafeByteOperations.unsafeWrap(piece.array());
+        }
+
+        /**
+         * A compaction may have removed previous values since the message was measured. Their events then have none, as in etcd, and fields that clients skip
+         * fill the length that they already know.
+         */
+        private ByteString nextField(int missingBytes) throws IOException {
+            if (unreadEvents.hasNext()) {
+                return field(WatchResponse.EVENTS_FIELD_NUMBER, unreadEvents.next());
+            }
+            // No field has a single byte, so at least two have to remain.
+            int paddingBytes = missingBytes <= MAX_PADDING_BYTES ? missingBytes : Math.min(MAX_PADDING_BYTES, missingBytes - 2);
+            return field(PADDING_FIELD_NUMBER, UnsafeByteOperations.unsafeWrap(new byte[paddingBytes - 2]));
+        }
+
+        private static ByteString field(int number, ByteString content) throws IOException {
+            byte[] head = new byte[MAX_HEAD_BYTES];
+            CodedOutputStream out = CodedOutputStream.newInstance(head);
+            out.writeTag(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            out.writeUInt32NoTag(content.size());
+            return UnsafeByteOperations.unsafeWrap(head, 0, out.getTotalBytesWritten()).concat(content);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.tenon.api.Reply;
 import io.tenon.api.auth.Auth;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.proposal.Proposals;
+import io.tenon.spi.state.Change;
 import io.tenon.wire.etcdserverpb.AuthUserAddRequest;
 import io.tenon.wire.etcdserverpb.AuthUserAddResponse;
 import io.tenon.wire.etcdserverpb.AuthUserChangePasswordRequest;
@@ -22,6 +23,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /** A log that records proposals and answers with results that a test has set; its users always have the right password. */
 final class FakeProposals implements Proposals, KeyHistory, Auth {
@@ -30,6 +32,10 @@ final class FakeProposals implements Proposals, KeyHistory, Auth {
     volatile Message answer = ResponseHeader.getDefaultInstance();
     volatile boolean rowsAreFull;
     volatile Function<ByteString, Optional<ByteString>> previousValues = _ -> Optional.empty();
+    /** Those of {@link #REVISION}, by their sub-revision. */
+    volatile LongFunction<Change> changes = _ -> {
+        throw Refusals.COMPACTED.asException();
+    };
     /** While this is set, proposals get no answer, and their replies go to {@link #held}. */
     volatile boolean holds;
     final BlockingQueue<Reply<Message>> held = new LinkedBlockingQueue<>();
@@ -86,8 +92,8 @@ final class FakeProposals implements Proposals, KeyHistory, Auth {
     }
 
     @Override
-    public Page read(long fromRevision, int mostRevisions, long mostBytes) {
-        throw new IllegalStateException("no edge does this");
+    public Page read(Place from, int mostRevisions, long mostBytes) {
+        return new Page(List.of(new Revision(REVISION, from.sub(), List.of(changes.apply(from.sub())))), new Place(REVISION, from.sub() + 1), REVISION);
     }
 
     @Override

@@ -2,13 +2,20 @@ package io.tenon.edge.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.tenon.api.Refusals;
+import io.tenon.api.RefusedException;
+import io.tenon.api.StatusCode;
+import io.tenon.api.kv.KeyHistory.Place;
+import io.tenon.api.watch.StoreReadingSink;
+import io.tenon.api.watch.StoredEvents;
 import io.tenon.api.watch.WatchReply;
+import io.tenon.spi.state.Change;
 import io.tenon.wire.etcdserverpb.StatusRequest;
 import io.tenon.wire.etcdserverpb.StatusResponse;
 import io.tenon.wire.etcdserverpb.WatchCancelRequest;
@@ -42,6 +49,7 @@ class WatchCallTest {
     @BeforeEach
     void open() throws Exception {
         grpcFixture = new GrpcFixture(0);
+        grpcFixture.log.changes = WatchCallTest::change;
     }
 
     @AfterEach
@@ -208,15 +216,56 @@ class WatchCallTest {
                 .toList();
     }
 
-    private static void sendWithoutPrevious(FakeWatches.FakeStream stream) {
-        stream.sink.send(new WatchReply(FakeWatches.HEADER, 0, WatchReply.Kind.EVENTS, 0, "",
-                IntStream.range(0, 3).mapToObj(number -> deletion(number).toByteString()).toList(), stream.fragments, true));
+    private static Change change(long sub) {
+        KeyValue deleted = deletion((int) sub).getKv();
+        return new Change(Change.Type.DELETE, deleted.getKey(), deleted.toByteString(), false);
+    }
+
+    private static WatchReply withoutEvents(boolean fragments) {
+        return new WatchReply(FakeWatches.HEADER, 0, WatchReply.Kind.EVENTS, 0, "", List.of(), fragments);
+    }
+
+    private static StoredEvents stored(int count) {
+        return new StoredEvents(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).setRangeEnd(ByteString.copyFromUtf8("l")).setPrevKv(true)
+                .build(), Place.of(5), count);
+    }
+
+    private void sendStored(FakeWatches.FakeStream stream, int count) {
+        assertTrue(((StoreReadingSink) stream.sink).offer(withoutEvents(stream.fragments), stored(count)));
     }
 
     @Test
-    void omittedPreviousValuesComeFromTheStore() throws Exception {
+    void manyStoredEventsAreOneResponse() throws Exception {
+        var stream = watch();
+        sendStored(stream, 150_000);
+        assertTrue(IntStream.range(0, 150_000).mapToObj(WatchCallTest::deletion).toList().equals(client.next().getEventsList()));
+        assertTrue(stream.writable.tryAcquire(30, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void compactionOfStoredEventsLetsTheClientResume() throws Exception {
+        var readsBeforeCompaction = new AtomicInteger(10_000 + 5_000);
+        grpcFixture.log.changes = sub -> Optional.of(change(sub)).filter(_ -> readsBeforeCompaction.getAndDecrement() > 0)
+                .orElseThrow(Refusals.COMPACTED::asException);
+        sendStored(watch(), 10_000);
+        assertEquals("UNAVAILABLE: etcdserver: the events of a watch were compacted before the client had read them", client.end());
+    }
+
+    @Test
+    void tooLargeMessageLosesItsPreviousValues() {
         grpcFixture.log.previousValues = key -> Optional.of(previous(key).toByteString());
-        sendWithoutPrevious(watch());
+        var response = new StoredResponse(withoutEvents(false), stored(3), grpcFixture.log, 1_000_000);
+        assertEquals(Optional.empty(), response.measureSome());
+        assertTrue(response.measureSome().orElseThrow().sizeBytes() < 100);
+        var tooMany = new StoredResponse(withoutEvents(false), stored(1000), grpcFixture.log, 1_000);
+        assertEquals(Optional.empty(), tooMany.measureSome());
+        assertEquals(StatusCode.RESOURCE_EXHAUSTED, StoredResponse.status(assertThrows(RefusedException.class, tooMany::measureSome).refusal()).code());
+    }
+
+    @Test
+    void storedEventsHaveTheirPreviousValues() throws Exception {
+        grpcFixture.log.previousValues = key -> Optional.of(previous(key).toByteString());
+        sendStored(watch(), 3);
         assertTrue(withPrevious(0, 1, 2).equals(client.next().getEventsList()));
     }
 
@@ -224,7 +273,7 @@ class WatchCallTest {
     void previousValuesFromTheStoreAreFragmented() throws Exception {
         grpcFixture.log.previousValues = key -> Optional.of(previous(key).toByteString());
         var create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).setFragment(true);
-        sendWithoutPrevious(watch(WatchRequest.newBuilder().setCreateRequest(create).build(), new Metadata()));
+        sendStored(watch(WatchRequest.newBuilder().setCreateRequest(create).build(), new Metadata()), 3);
         var first = client.next();
         var last = client.next();
         assertTrue(first.getFragment() && withPrevious(0, 1).equals(first.getEventsList()));
@@ -236,7 +285,7 @@ class WatchCallTest {
         var readsBeforeCompaction = new AtomicInteger(3 + 1);
         grpcFixture.log.previousValues = key -> Optional.of(previous(key).toByteString()).filter(_ -> readsBeforeCompaction.getAndDecrement() > 0);
         var stream = watch();
-        sendWithoutPrevious(stream);
+        sendStored(stream, 3);
         assertEquals(List.of("key0 true", "key1 false", "key2 false"),
                 client.next().getEventsList().stream().map(event -> event.getKv().getKey().toStringUtf8() + " " + event.hasPrevKv()).toList());
         stream.send(WatchReply.Kind.EVENTS, List.of(event(1)));
@@ -279,15 +328,16 @@ class WatchCallTest {
         };
         var stream = watch();
         try {
-            stream.sink.send(new WatchReply(FakeWatches.HEADER, 0, WatchReply.Kind.EVENTS, 0, "", Collections.nCopies(40, event(1_000_000)), true, true));
+            sendStored(stream, 1);
             reading.get();
+            stream.send(WatchReply.Kind.EVENTS, Collections.nCopies(40, event(1_000_000)));
             assertFalse(stream.sink.hasMemoryFor(new WatchReply(FakeWatches.HEADER, 0, WatchReply.Kind.EVENTS, 0, "", List.of(event(100_000)), false)));
             grpcFixture.nowNanos.addAndGet(WatchMemory.STALL_TIMEOUT.toNanos());
             grpcFixture.reviews.remove().run();
         } finally {
             storeIsBack.complete(null);
         }
-        assertTrue(client.next().getFragment());
+        assertEquals(List.of(deletion(0)), client.next().getEventsList());
     }
 
     @Test

@@ -21,7 +21,6 @@ import io.tenon.wire.mvccpb.Event;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -134,6 +133,8 @@ final class UsageCounter {
     /** One reading of the keys, and the watcher that follows it. */
     private final class Count implements WatchSink {
         private final AtomicBoolean ended = new AtomicBoolean();
+        /** The sum of the fragments of a revision so far. The ledger gets only whole revisions. Owned by the thread that calls the sink. */
+        private Usage unreported = Usage.ZERO;
 
         void readOn(RangePages pages, Usage sum) {
             Reply<RangePages.Page> reply = Reply.of(page -> onPage(pages, sum, page), refusal -> {
@@ -179,7 +180,7 @@ final class UsageCounter {
             }
             switch (reply.kind()) {
                 case CREATED -> { }
-                case EVENTS -> onEvents(reply.events());
+                case EVENTS -> onEvents(reply);
                 case PROGRESS -> {
                     ledger.onChanged(Usage.ZERO, reply.header().getRevision());
                     awaitsProgress = false;
@@ -189,10 +190,10 @@ final class UsageCounter {
             return true;
         }
 
-        private void onEvents(List<ByteString> events) {
-            Usage change = Usage.ZERO;
+        private void onEvents(WatchReply reply) {
+            Usage change = unreported;
             long revision = 0;
-            for (ByteString encoded : events) {
+            for (ByteString encoded : reply.events()) {
                 Event event = parse(Event.parser(), encoded);
                 boolean puts = event.getType() == Event.EventType.PUT;
                 if (!event.hasPrevKv() && !(puts && event.getKv().getVersion() == 1)) {
@@ -202,7 +203,10 @@ final class UsageCounter {
                 change = change.plus(puts ? Usage.of(event.getKv()) : Usage.ZERO).minus(event.hasPrevKv() ? Usage.of(event.getPrevKv()) : Usage.ZERO);
                 revision = event.getKv().getModRevision();
             }
-            ledger.onChanged(change, revision);
+            unreported = reply.fragment() ? change : Usage.ZERO;
+            if (!reply.fragment()) {
+                ledger.onChanged(change, revision);
+            }
         }
 
         @Override

@@ -268,6 +268,19 @@ class QuotaGuardTest {
     }
 
     @Test
+    void fragmentsOfARevisionCountTogether() {
+        store.put("a/1", 7);
+        store.put("a/2", 7);
+        limit("a/=9keys");
+        store.delete("a/1");
+        store.watchers.getFirst().deliverFragment();
+        assertEquals(OptionalLong.of(2), guard.state().getFirst().keys());
+        store.delete("a/2");
+        catchUp();
+        assertUsage(0, 0);
+    }
+
+    @Test
     void usageIsCountedAgainAfterACompaction() {
         store.put("a/1", 7);
         limit("a/=9keys");

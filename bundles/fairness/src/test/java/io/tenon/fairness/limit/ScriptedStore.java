@@ -136,6 +136,13 @@ final class ScriptedStore {
             }
         }
 
+        /** Sends the next event as if its revision had more. */
+        void deliverFragment() {
+            long sent = nextRevision++;
+            List<ByteString> events = history.stream().filter(event -> event.getKv().getModRevision() == sent).map(Event::toByteString).toList();
+            sink.send(new WatchReply(header(), 0, WatchReply.Kind.EVENTS, 0, "", events, false, true));
+        }
+
         void compact() {
             sink.send(new WatchReply(header(), 0, WatchReply.Kind.CANCELED, revision, "", List.of(), false));
         }

@@ -17,11 +17,12 @@ public interface KeyHistory {
     long compactRevision();
 
     /**
-     * Changes from a revision on, whole revisions only, at most this many revisions (at least one when there is one).
+     * Changes from a place on: at least one if there is one, and those of at most this many revisions. The page ends once it takes this many bytes of memory,
+     * which may be within a revision.
      *
-     * @throws io.tenon.api.RefusedException {@link io.tenon.api.Refusals#COMPACTED} when {@code fromRevision} is below the compact revision
+     * @throws io.tenon.api.RefusedException {@link io.tenon.api.Refusals#COMPACTED} when {@code from} is below the compact revision
      */
-    Page read(long fromRevision, int mostRevisions, long mostBytes);
+    Page read(Place from, int mostRevisions, long mostBytes);
 
     /** The encoded KeyValue of a key as it was before a revision, if there was one and it is not compacted. */
     Optional<ByteString> valueBefore(ByteString key, long revision);
@@ -86,14 +87,14 @@ public interface KeyHistory {
     }
 
     /**
-     * @param revisions    ascending
-     * @param nextRevision where to continue: everything below it was read
-     * @param current      the newest revision when this was read
+     * @param revisions ascending
+     * @param next      where to continue: everything before it was read. Its sub-revision is 0 unless the last revision has more changes
+     * @param current   the newest revision when this was read
      */
-    record Page(List<Revision> revisions, long nextRevision, long current) {
+    record Page(List<Revision> revisions, Place next, long current) {
     }
 
-    /** The changes of one revision. */
-    record Revision(long revision, List<Change> changes) {
+    /** Changes of one revision with consecutive sub-revisions. A page has several of these for a revision of which a compaction has removed some changes. */
+    record Revision(long revision, long firstSub, List<Change> changes) {
     }
 }

@@ -9,17 +9,22 @@ import java.util.List;
  *
  * @param events          encoded Event messages; the same bytes serve every watcher of a change
  * @param fragmentAllowed the watcher asked for fragments
- * @param prevKvOmitted   the watcher asked for previous values, but those of the last revision are too large for memory. Its events lack them, as
- *                        after a compaction. A sink may read them from {@link io.tenon.api.kv.KeyHistory}
+ * @param fragment        the next reply of this watcher has more events of the same revision. A sink gets a revision in several replies only if its events
+ *                        take megabytes
  * @param compactRevision not 0 when the watcher is cancelled because its revision was compacted
  */
 public record WatchReply(ResponseHeader header, long watchId, Kind kind, long compactRevision, String cancelReason,
-                         List<ByteString> events, boolean fragmentAllowed, boolean prevKvOmitted) {
+                         List<ByteString> events, boolean fragmentAllowed, boolean fragment) {
 
-    /** A response that omits nothing. */
+    /** A response that is no fragment. */
     public WatchReply(ResponseHeader header, long watchId, Kind kind, long compactRevision, String cancelReason, List<ByteString> events,
                       boolean fragmentAllowed) {
         this(header, watchId, kind, compactRevision, cancelReason, events, fragmentAllowed, false);
+    }
+
+    /** Always false: events lack their previous values only after a compaction. */
+    public boolean prevKvOmitted() {
+        return false;
     }
 
     /** The kind of a response; {@link #REFUSED} is created and cancelled at once. */

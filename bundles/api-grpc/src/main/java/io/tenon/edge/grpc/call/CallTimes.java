@@ -65,7 +65,7 @@ public final class CallTimes {
     }
 
     /** A message of a watch was handed to the transport. */
-    public void sent(WatchReply reply, long startNanos) {
+    public void sent(WatchReply reply, int eventCount, long startNanos) {
         if (requests.isEmpty()) {
             return;
         }
@@ -73,7 +73,7 @@ public final class CallTimes {
         switch (reply.kind()) {
             case EVENTS -> {
                 events.record(tookNanos);
-                eventsEach.record(tookNanos / Math.max(1, reply.events().size()));
+                eventsEach.record(tookNanos / Math.max(1, eventCount));
             }
             case CREATED, CANCELED, REFUSED -> control.record(tookNanos);
             case PROGRESS -> progress.record(tookNanos);

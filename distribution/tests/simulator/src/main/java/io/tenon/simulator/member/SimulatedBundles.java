@@ -185,8 +185,8 @@ final class SimulatedBundles implements DeployedProviders {
         }
 
         @Override
-        public Page read(long fromRevision, int mostRevisions, long mostBytes) {
-            return past().read(fromRevision, mostRevisions, mostBytes);
+        public Page read(Place from, int mostRevisions, long mostBytes) {
+            return past().read(from, mostRevisions, mostBytes);
         }
 
         @Override

@@ -223,8 +223,8 @@ public final class Slots {
         }
 
         @Override
-        public Page read(long fromRevision, int mostRevisions, long mostBytes) {
-            return slotQueue.await().read(fromRevision, mostRevisions, mostBytes);
+        public Page read(Place from, int mostRevisions, long mostBytes) {
+            return slotQueue.await().read(from, mostRevisions, mostBytes);
         }
 
         @Override
