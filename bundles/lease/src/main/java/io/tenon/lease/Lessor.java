@@ -5,6 +5,7 @@ import io.tenon.api.metrics.Histogram;
 import io.tenon.api.metrics.Histogram.Unit;
 import io.tenon.api.metrics.MetricSink;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -243,7 +244,8 @@ final class Lessor {
     }
 
     List<ByteString> keysOf(int place) {
-        return List.of(attachments.keysOf(place));
+        // List.of would copy the array.
+        return Collections.unmodifiableList(Arrays.asList(attachments.keysOf(place)));
     }
 
     private static int placeOf(long remainingAndPlace) {

@@ -108,7 +108,7 @@ final class Compares {
     private boolean holds(Compare compare) {
         boolean[] any = {false};
         boolean[] all = {true};
-        before.scan(Span.of(compare), Long.MAX_VALUE, found -> {
+        before.scan(Span.of(compare), before.revision(), found -> {
             any[0] = true;
             all[0] = accepts(compare, order(compare, found));
             return all[0];

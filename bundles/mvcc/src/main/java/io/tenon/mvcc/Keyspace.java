@@ -1,10 +1,14 @@
 package io.tenon.mvcc;
 
+import io.tenon.mvcc.index.IndexView;
 import io.tenon.mvcc.index.KeyIndex;
 import io.tenon.mvcc.index.RowSummaries;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.spi.state.Rows;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The keyspace's state in memory. Owned by the apply loop.
@@ -22,12 +26,21 @@ public final class Keyspace {
     private static final int TOMBSTONE_BYTES = 32;
     /** A key is long if it takes more than this in the index. */
     private static final int LONG_KEY_BYTES = 140;
+    /** Each change may copy a leaf of the index, whose old version stays in memory until readers get a newer index. */
+    static final int MAX_UNSHARED_CHANGES = 512;
+    private static final long MAX_UNSHARED_KEY_BYTES = 4 << 20;
     private KeyIndex index;
     private RowSummaries summaries;
     /** Written by the apply loop alone; read by any thread, for a header. */
     private final AtomicLong revision = new AtomicLong(MvccView.FIRST_REVISION);
     private long compactRevision = MvccView.NEVER_COMPACTED;
     private long finishedCompactRevision = MvccView.NEVER_COMPACTED;
+    /** The index as it was last frozen. A compaction replaces the reference, so holders of the old one keep the revisions that it removes. */
+    private AtomicReference<IndexView> frozen = new AtomicReference<>(IndexView.empty());
+    /** Does nothing while readers still have the view of another keyspace, which this one replaces. */
+    private Consumer<IndexView> readers = _ -> { };
+    private int unsharedChanges;
+    private long unsharedKeyBytes;
 
     /** @param index has no rows yet */
     Keyspace(KeyIndex index) {
@@ -91,6 +104,7 @@ public final class Keyspace {
             throw new IllegalStateException("compaction at " + at + ", last " + compactRevision + ", newest " + revision());
         }
         compactRevision = at;
+        frozen = new AtomicReference<>(IndexView.empty());
     }
 
     void compactionFinished(long at) {
@@ -107,6 +121,40 @@ public final class Keyspace {
 
     /** The state as it is, for readers. */
     MvccView freeze(Rows rows) {
-        return new MvccView(index.freeze(), rows, revision(), compactRevision, summaries.freeze());
+        return new MvccView(share(), rows, revision(), compactRevision, summaries.freeze());
+    }
+
+    /** Readers have a view of this keyspace. The receiver gives them a later index for that view. */
+    void onLaterIndex(Consumer<IndexView> receiver) {
+        readers = receiver;
+    }
+
+    /** Called after each change of the index. Bounds the old nodes that stay in memory, however many changes come before the next {@link #freeze}. */
+    void changed(byte[] key) {
+        unsharedKeyBytes += key.length;
+        if (++unsharedChanges >= MAX_UNSHARED_CHANGES || unsharedKeyBytes >= MAX_UNSHARED_KEY_BYTES) {
+            readers.accept(share());
+        }
+    }
+
+    private IndexView share() {
+        unsharedChanges = 0;
+        unsharedKeyBytes = 0;
+        return freezeIndex();
+    }
+
+    /**
+     * Supplies any thread with an index that has all revisions from the last compaction up to the last change. It follows later changes, so it keeps no old
+     * nodes in memory before the next compaction.
+     */
+    Supplier<IndexView> followIndex() {
+        freezeIndex();
+        return frozen::getAcquire;
+    }
+
+    private IndexView freezeIndex() {
+        IndexView now = index.freeze();
+        frozen.setRelease(now);
+        return now;
     }
 }

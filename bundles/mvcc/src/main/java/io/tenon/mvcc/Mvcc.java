@@ -317,6 +317,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         compaction.published(view);
         reads.publish(view);
         responses.onPublished();
+        keyspace.onLaterIndex(reads::replaceIndex);
         deleteChecks.onViewPublished();
         writeChecks.onViewPublished();
     }

@@ -86,7 +86,7 @@ public final class MvccHistory implements KeyHistory {
             List<KeyRevision> kept = new ArrayList<>();
             for (RevisionRow row : view.index().revisions(key.toByteArray())) {
                 boolean compacted = row.main() < view.compactRevision();
-                if (!compacted || !row.tombstone()) {
+                if (row.main() <= view.revision() && (!compacted || !row.tombstone())) {
                     kept.add(new KeyRevision(row.main(), row.tombstone()));
                 }
                 if (row.main() <= view.compactRevision()) {

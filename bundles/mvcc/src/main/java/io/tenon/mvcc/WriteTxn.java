@@ -36,7 +36,7 @@ import io.tenon.wire.etcdserverpb.ResponseHeader;
 import io.tenon.wire.etcdserverpb.ResponseOp;
 import io.tenon.wire.etcdserverpb.TxnResponse;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -46,24 +46,34 @@ import java.util.Optional;
  * Without a change there is no revision. Every refusal is found before the first change, so that an entry applies completely or not at all.
  *
  * <p>Requests return their response, or a {@link PartialResponse} if it has many or large rows.
+ *
+ * <p>A range and the keys of a lease are deleted in runs, and no object stays for a deleted key: the kernel gets each run as {@link Tombstones} (ADR 100).
  */
 final class WriteTxn {
     static final Refusal NO_REVISION_LEFT = Refusal.of(StatusCode.RESOURCE_EXHAUSTED, "etcdserver: mvcc: the last revision is reached");
+    /** Limits of the keys in a run. */
+    static final int MAX_RUN_KEYS = 1024;
+    private static final int MAX_RUN_BYTES = 4 << 20;
+    private static final byte[] NO_KEY = {};
     private final ApplyContext context;
     private final Keyspace keyspace;
     private final MvccCounts counts;
     private final LeasePort leases;
     private final long main;
-    private final List<Change> changes = new ArrayList<>(1);
+    private final RevisionChanges changes = new RevisionChanges();
     private final KeyVersion made = new KeyVersion();
     private final ResponseLists rows;
     /** Why a range cannot be read. The client gets this in the place of the response, so later ranges are not read. */
     private Optional<Refusal> unreadable = Optional.empty();
+    /** Empty before the first deletion of a range, so that a put allocates nothing for it. */
+    private Optional<DeletedRanges> deletedRanges = Optional.empty();
     private int operations;
     private int puts;
     private long putBytes;
     private int deletions;
     private int deletedKeys;
+    private byte[] lowestDeleted = NO_KEY;
+    private byte[] highestDeleted = NO_KEY;
 
     WriteTxn(ApplyContext context, Keyspace keyspace, MvccCounts counts, ResponseLists rows) {
         this.context = context;
@@ -93,7 +103,10 @@ final class WriteTxn {
     /** Deletes these keys, and returns the newest revision. */
     long delete(List<ByteString> keys) {
         checkRevision();
-        keys.forEach(key -> deleteKey(key.toByteArray()));
+        for (int from = 0; from < keys.size(); from += MAX_RUN_KEYS) {
+            List<ByteString> run = keys.subList(from, Math.min(keys.size(), from + MAX_RUN_KEYS));
+            deleteRun(() -> run.stream().map(ByteString::toByteArray).iterator(), Tombstones.Candidates.of(run));
+        }
         deletions += keys.size();
         return finish();
     }
@@ -104,6 +117,17 @@ final class WriteTxn {
      * @param compat decides which of several errors the client gets, and never the effect
      */
     Object txn(InternalRaftRequest entry, Compat compat) {
+        TxnResponse.Builder response = run(checkedBranch(entry, compat));
+        TxnResponse answer = response.setHeader(context.header(finish())).build();
+        if (unreadable.isPresent()) {
+            rows.abandon();
+            return unreadable.get();
+        }
+        return rows.ofWrite(answer);
+    }
+
+    /** The view of this method must not outlive it: it would keep the index from before the changes in memory. */
+    private Compares.TakenBranch checkedBranch(InternalRaftRequest entry, Compat compat) {
         MvccView before = view();
         Compares.TakenBranch branch = new Compares(before).choose(entry.getTxn());
         branch.forEachCheckedFirst(before, compat, operation -> checkChange(operation, compat));
@@ -111,13 +135,7 @@ final class WriteTxn {
         if (unreadable.isPresent() && !isAppliedDespiteRange(branch, entry, compat)) {
             throw unreadable.get().asException();
         }
-        TxnResponse.Builder response = run(branch);
-        TxnResponse answer = response.setHeader(context.header(finish())).build();
-        if (unreadable.isPresent()) {
-            rows.abandon();
-            return unreadable.get();
-        }
-        return rows.ofWrite(answer);
+        return branch;
     }
 
     /** Whether the other members make the changes of a transaction although one of its ranges cannot be read. */
@@ -208,12 +226,18 @@ final class WriteTxn {
                 : request.getValue();
         long oldLease = leases.leaseOf(sharedKey);
         long lease = request.getIgnoreLease() ? oldLease : request.getLease();
-        long sub = changes.size();
+        long sub = changes.count();
         puts++;
         putBytes += key.length + value.size();
         keyspace.index().put(key, main, sub, made);
         byte[] row = StoredKeyValue.encode(key, new StoredKeyValue.Numbers(made.created(), main, made.version(), lease), value);
-        write(new RevisionRow(main, sub, false), row);
+        byte[] rowKey = RowKeys.put(main, sub);
+        context.put(Bucket.KEY, rowKey, row);
+        keyspace.summaries().add(new RevisionRow(main, sub, false), RowSummaries.summarize(rowKey, row));
+        keyspace.changed(key);
+        if (deletedRanges.isPresent()) {
+            deletedRanges.get().remove(key);
+        }
         if (lease != oldLease) {
             leases.attach(lease, sharedKey);
         }
@@ -230,32 +254,94 @@ final class WriteTxn {
     private DeleteRangeResponse delete(DeleteRangeRequest request) {
         deletions++;
         Span span = Span.of(request);
-        List<byte[]> keys = new ArrayList<>();
-        view().scan(span, Long.MAX_VALUE, found -> keys.add(found.key()));
         ResponseRows previous = request.getPrevKv() && context.answered()
                 ? rows.previous(span, DeleteRangeResponse.PREV_KVS_FIELD_NUMBER, view(), main - 1) : rows.none();
-        keys.forEach(this::deleteKey);
-        return DeleteRangeResponse.newBuilder().setHeader(PartialResponse.innerHeader(revision())).setDeleted(keys.size())
+        int deletedBefore = deletedKeys;
+        if (request.getRangeEnd().isEmpty()) {
+            deleteKey(span.from());
+        } else {
+            deletedRanges = deletedRanges.or(() -> Optional.of(new DeletedRanges()));
+            deletedRanges.orElseThrow().add(span.from(), span.to()).forEach(this::deleteKeys);
+        }
+        return DeleteRangeResponse.newBuilder().setHeader(PartialResponse.innerHeader(revision())).setDeleted(deletedKeys - deletedBefore)
                 .addAllPrevKvs(previous.messages()).build();
     }
 
-    /** Does nothing if the key has no value. */
-    private void deleteKey(byte[] key) {
-        long sub = changes.size();
-        if (!keyspace.index().remove(key, main, sub)) {
-            return;
+    private void deleteKeys(DeletedRanges.Range range) {
+        byte[] from = range.from();
+        for (NextKeys next = nextKeys(from, range.to()); !next.keys.isEmpty(); next = nextKeys(from, range.to())) {
+            if (next.isPutByThisEntry) {
+                deleteKey(next.keys.getFirst());
+            } else {
+                deleteRun(next.keys, Tombstones.Candidates.from(from, main - 1));
+            }
+            from = Arrays.copyOf(next.keys.getLast(), next.keys.getLast().length + 1);
         }
+    }
+
+    private NextKeys nextKeys(byte[] from, byte[] to) {
+        NextKeys next = new NextKeys();
+        keyspace.index().current().scan(from, to, Long.MAX_VALUE, next::add);
+        return next;
+    }
+
+    /** The first keys of a range, for one run. A key that this entry has put comes alone, because a run finds its keys at the revision before. */
+    private final class NextKeys {
+        private final List<byte[]> keys = new ArrayList<>();
+        private long sizeBytes;
+        private boolean isPutByThisEntry;
+
+        /** Returns false if no further key is wanted. */
+        boolean add(KeyVersion found) {
+            if (found.main() == main && !keys.isEmpty()) {
+                return false;
+            }
+            isPutByThisEntry = found.main() == main;
+            keys.add(found.key());
+            sizeBytes += keys.getLast().length;
+            return !isPutByThisEntry && keys.size() < MAX_RUN_KEYS && sizeBytes < MAX_RUN_BYTES;
+        }
+    }
+
+    /** @param candidates finds these keys again, without holding copies of them */
+    private void deleteRun(Iterable<byte[]> keys, Tombstones.Candidates candidates) {
+        RevisionRow first = new RevisionRow(main, changes.count(), true);
+        int count = 0;
+        long sizeBytes = 0;
+        for (byte[] key : keys) {
+            Optional<byte[]> row = remove(key);
+            if (row.isPresent()) {
+                count++;
+                sizeBytes += RowKeys.TOMBSTONE_BYTES + row.get().length;
+            }
+        }
+        if (count > 0) {
+            context.putAll(new Tombstones(first, count, sizeBytes, candidates, keyspace.followIndex()));
+        }
+    }
+
+    /** Deletes a key that the entry itself contains, so that its row is no larger than the entry. */
+    private void deleteKey(byte[] key) {
+        long sub = changes.count();
+        remove(key).ifPresent(row -> context.put(Bucket.KEY, RowKeys.tombstone(main, sub), row));
+    }
+
+    /** Deletes a key from the state in memory, and returns the row that the caller has to write. Empty, and nothing changes, if the key has no value. */
+    private Optional<byte[]> remove(byte[] key) {
+        long sub = changes.count();
+        if (!keyspace.index().remove(key, main, sub)) {
+            return Optional.empty();
+        }
+        lowestDeleted = deletedKeys == 0 || Arrays.compareUnsigned(key, lowestDeleted) < 0 ? key : lowestDeleted;
+        highestDeleted = Arrays.compareUnsigned(key, highestDeleted) > 0 ? key : highestDeleted;
         deletedKeys++;
-        write(new RevisionRow(main, sub, true), StoredKeyValue.tombstone(key));
+        byte[] row = StoredKeyValue.tombstone(key);
+        keyspace.summaries().add(new RevisionRow(main, sub, true), RowSummaries.summarize(RowKeys.tombstone(main, sub), row));
+        keyspace.changed(key);
         ByteString sharedKey = UnsafeByteOperations.unsafeWrap(key);
         leases.detach(sharedKey);
         changes.add(new Change(Change.Type.DELETE, sharedKey, UnsafeByteOperations.unsafeWrap(StoredKeyValue.deletion(key, main)), false));
-    }
-
-    private void write(RevisionRow revision, byte[] row) {
-        byte[] rowKey = revision.tombstone() ? RowKeys.tombstone(main, revision.sub()) : RowKeys.put(main, revision.sub());
-        context.put(Bucket.KEY, rowKey, row);
-        keyspace.summaries().add(revision, RowSummaries.summarize(rowKey, row));
+        return Optional.of(row);
     }
 
     boolean hasDeleted() {
@@ -264,16 +350,7 @@ final class WriteTxn {
 
     /** The keys that this entry has deleted, of which there is at least one. */
     Deletion deletion(HistoryKeeper.Request request, String user) {
-        Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
-        ByteString first = ByteString.EMPTY;
-        ByteString last = ByteString.EMPTY;
-        for (Change change : changes) {
-            if (change.type() == Change.Type.DELETE) {
-                first = first.isEmpty() || order.compare(change.key(), first) < 0 ? change.key() : first;
-                last = order.compare(change.key(), last) > 0 ? change.key() : last;
-            }
-        }
-        return new Deletion(main, deletedKeys, first, last, request, user);
+        return new Deletion(main, deletedKeys, UnsafeByteOperations.unsafeWrap(lowestDeleted), UnsafeByteOperations.unsafeWrap(highestDeleted), request, user);
     }
 
     /** The state with the changes so far. */
@@ -283,14 +360,14 @@ final class WriteTxn {
 
     /** The revision that a request inside of the transaction sees and returns. */
     private long revision() {
-        return changes.isEmpty() ? main - 1 : main;
+        return changes.count() == 0 ? main - 1 : main;
     }
 
     /** Makes the revision, if anything was changed, and returns the newest. */
     private long finish() {
-        if (!changes.isEmpty()) {
+        if (changes.count() > 0) {
             keyspace.advance(main);
-            context.ports().events().changed(main, changes);
+            changes.announce(main, context.ports().events());
         }
         counts.applied(puts, putBytes, deletions, operations);
         return keyspace.revision();

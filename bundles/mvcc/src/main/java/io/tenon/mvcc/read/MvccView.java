@@ -15,6 +15,7 @@ import java.util.Optional;
  * The keyspace at one instant: an index and the rows it points to. What readers get is immutable; the apply loop makes one for itself over
  * the index it is changing.
  *
+ * @param index           may have revisions above {@code revision}, even a part of one. Readers ignore them
  * @param revision        the newest
  * @param compactRevision {@link #NEVER_COMPACTED} if there was no compaction
  */

@@ -92,6 +92,16 @@ public final class Reads {
     }
 
     /**
+     * Frees the nodes that only the published index holds. Readers get the same answers as before. Called on the apply loop.
+     *
+     * @param later a later state of the published index
+     */
+    public void replaceIndex(IndexView later) {
+        MvccView view = newest;
+        newest = new MvccView(later, view.rows(), view.revision(), view.compactRevision(), view.summaries());
+    }
+
+    /**
      * Keeps rows readable for an answer that takes more than one read.
      *
      * @param revision compactions up to this one take none of the rows

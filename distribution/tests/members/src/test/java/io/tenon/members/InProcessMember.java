@@ -113,15 +113,17 @@ final class InProcessMember implements DeployedProviders {
      * The settings that all members of a cluster share.
      *
      * @param flags beside or in the place of the usual ones, by their names
+     * @param maxUnsavedBytes the limit of rows that wait for the engine
      */
     record Setting(String initialCluster, NodeConfig.Bootstrap.State state, StorageEngine engine, LongSupplier clockNanos, Network network,
-                   Map<String, String> flags) {
+                   Map<String, String> flags, long maxUnsavedBytes) {
+        static final long MAX_UNSAVED_BYTES = 64 << 20;
 
         /** For a member that was added to the cluster. */
         Setting joining(String cluster, long quotaBytes) {
             Map<String, String> own = new HashMap<>(flags);
             own.put("quota-backend-bytes", Long.toString(quotaBytes));
-            return new Setting(cluster, NodeConfig.Bootstrap.State.EXISTING, engine, clockNanos, network, own);
+            return new Setting(cluster, NodeConfig.Bootstrap.State.EXISTING, engine, clockNanos, network, own, maxUnsavedBytes);
         }
     }
 
@@ -165,7 +167,7 @@ final class InProcessMember implements DeployedProviders {
         databaseFiles.form(Optional.of(new EtcdDatabase()));
         disk = new CrashingDirectory(data, crashPoints);
         node = new Node(config, new Node.Environment(host, disk, () -> 1_000, () -> name.hashCode(),
-                new FirstStart(() -> config, () -> Optional.of(calls), book), book, databaseFiles, failures::add));
+                new FirstStart(() -> config, () -> Optional.of(calls), book), book, databaseFiles, failures::add, setting.maxUnsavedBytes));
         stateMachines = List.of(cluster, machines.v2store(() -> System.currentTimeMillis() * 1_000_000),
                 machines.leases(calls, new PeerAddresses()), auth, mvcc);
         parts = node.start(new Node.Providers(log, engine, consensus, stateMachines, Set.of()), made -> {
@@ -237,6 +239,10 @@ final class InProcessMember implements DeployedProviders {
 
     long applied() {
         return parts.applyLoop().applied().index();
+    }
+
+    long revision() {
+        return mvcc.revision();
     }
 
     RecordedReply<Object> put(String key, String value) {

@@ -74,11 +74,16 @@ final class ManualCluster {
     }
 
     ManualCluster(Path folder, StorageEngine engine, List<String> names, Compat compat) throws Exception {
-        setting = new InProcessMember.Setting(INITIAL, NodeConfig.Bootstrap.State.NEW, engine, () -> nowNanos, new Side(),
-                Map.of("tenon-compat", compat.minorVersion()));
+        this(engine, compat, InProcessMember.Setting.MAX_UNSAVED_BYTES);
         for (String name : names) {
             start(name, folder.resolve(name));
         }
+    }
+
+    /** No member is started yet. */
+    ManualCluster(StorageEngine engine, Compat compat, long maxUnsavedBytes) {
+        setting = new InProcessMember.Setting(INITIAL, NodeConfig.Bootstrap.State.NEW, engine, () -> nowNanos, new Side(),
+                Map.of("tenon-compat", compat.minorVersion()), maxUnsavedBytes);
     }
 
     InProcessMember start(String name, Path data) throws Exception {
@@ -88,7 +93,7 @@ final class ManualCluster {
     /** Starts a member with another engine than the others. */
     InProcessMember startWith(String name, Path data, StorageEngine engine) throws Exception {
         return started(new InProcessMember(name, data,
-                new InProcessMember.Setting(INITIAL, NodeConfig.Bootstrap.State.NEW, engine, () -> nowNanos, new Side(), Map.of())));
+                new InProcessMember.Setting(INITIAL, NodeConfig.Bootstrap.State.NEW, engine, () -> nowNanos, new Side(), Map.of(), setting.maxUnsavedBytes())));
     }
 
     /** Lets a member crash while it starts, at one of the places that are added to the list. */

@@ -52,7 +52,7 @@ final class ServedMember implements AutoCloseable {
         Map<String, String> all = new HashMap<>(flags);
         all.putAll(Map.of("listen-client-urls", "http://" + endpoint, "advertise-client-urls", "http://" + endpoint));
         member = new InProcessMember("a", data, new InProcessMember.Setting("a=http://localhost:1", NodeConfig.Bootstrap.State.NEW, new MemoryEngine(),
-                System::nanoTime, new NoPeers(), all));
+                System::nanoTime, new NoPeers(), all, InProcessMember.Setting.MAX_UNSAVED_BYTES));
         Slots slots = member.slots;
         for (Seat<?> seat : slots.seats(member, provider -> true)) {
             seat.settle();

@@ -13,6 +13,14 @@ public interface ApplyContext {
     /** Writes a row. The caller must not change the arrays afterwards. */
     void put(Bucket bucket, byte[] key, byte[] value);
 
+    /** Writes new rows of the keyspace. The kernel copies them only if they fit into its memory, and otherwise reads them again until they are saved. */
+    default void putAll(DerivedRows rows) {
+        rows.scan((key, value) -> {
+            put(Bucket.KEY, key, value);
+            return true;
+        });
+    }
+
     void delete(Bucket bucket, byte[] key);
 
     /** All rows, with those written so far in this and earlier entries. */

@@ -15,7 +15,11 @@ public interface KeyspacePort {
         return 0;
     }
 
-    /** Deletes these keys, in this order, in one revision; absent keys are skipped. Returns the revision after it. */
+    /**
+     * Deletes these keys, in this order, in one revision; absent keys are skipped. Returns the revision after it.
+     *
+     * @param keys never changed afterwards: other threads read the list until the deletions are saved
+     */
     long delete(ApplyContext context, List<ByteString> keys);
 
     /** Begins to compare rows with the keyspace as it is now; empty for a keyspace that cannot. Called on the apply loop. */

@@ -6,6 +6,7 @@ import io.tenon.bolt.DamagedBoltFile;
 import io.tenon.bolt.Meta;
 import io.tenon.offline.store.Engines;
 import io.tenon.offline.store.RowChanges;
+import io.tenon.runtime.member.storage.SplitCommit;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineSession;
@@ -41,8 +42,10 @@ sealed interface DamagedStore {
         long leftOut;
         try (EngineSession session = new BoltEngine().open(database.resolveSibling("rescued"), Engines.OPTIONS)) {
             BatchWriter batches = new BatchWriter(session);
-            read(new StoreFindings(batches::put));
+            StoreFindings findings = new StoreFindings(batches::put);
+            read(findings);
             batches.commit();
+            SplitCommit.rollBack(session, findings.applied().orElse(-1));
             filling.addTo(session);
             leftOut = KeyHistories.removeBeforeGaps(session);
             session.flush();

@@ -28,6 +28,7 @@ import io.tenon.offline.store.RowChanges;
 import io.tenon.offline.store.StoredVersion;
 import io.tenon.runtime.member.bootstrap.NewCluster;
 import io.tenon.runtime.member.storage.RowCursor;
+import io.tenon.runtime.member.storage.SplitCommit;
 import io.tenon.spi.command.CommandException;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogIdentity;
@@ -180,6 +181,8 @@ public final class Restoration {
         progress.begin("checking the database");
         Path companions = unfinished.root().resolve("companions");
         try (EngineSession session = new BoltEngine().openInUse(companions, unfinished.database(), Engines.OPTIONS)) {
+            // The file may be the copy of a running member's database.
+            SplitCommit.rollBack(session, session.applied().index());
             RowChanges changes = new RowChanges();
             long revision;
             try (EngineView view = session.view()) {

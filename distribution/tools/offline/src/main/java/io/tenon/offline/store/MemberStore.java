@@ -7,6 +7,7 @@ import io.tenon.cluster.EtcdDatabase;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.runtime.member.storage.SplitCommit;
 import io.tenon.spi.command.CommandException;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineSession;
@@ -139,6 +140,7 @@ public final class MemberStore implements AutoCloseable {
         EngineSession session = bolt.openInUse(companions, folder.database(), Engines.OPTIONS);
         try {
             log.inspected().requireSnapshotFile(session);
+            SplitCommit.rollBack(session, session.applied().index());
             return session;
         } catch (IOException | RuntimeException refused) {
             try (session) {

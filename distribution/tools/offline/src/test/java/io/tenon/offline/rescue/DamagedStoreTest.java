@@ -5,18 +5,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.mvcc.read.StoredKeyValue;
+import io.tenon.offline.snapshot.TestSnapshots;
+import io.tenon.offline.store.Engines;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
+import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.RowKeys;
 import io.tenon.spi.storage.RowVisitor;
+import io.tenon.storage.bolt.BoltEngine;
+import io.tenon.storage.memory.MemoryEngine;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class DamagedStoreTest {
     private static final long LAST = 5_000;
@@ -74,5 +81,17 @@ class DamagedStoreTest {
     void rowsBetweenDamagedPlacesAreRead() throws IOException {
         checkAllReadableRowsAreFound(revision -> revision >= 100 && revision < 110 || revision >= 114 && revision < 135);
         checkAllReadableRowsAreFound(revision -> revision >= 100 && revision != 3_000);
+    }
+
+    @Test
+    void rowsOfAnInterruptedCommitAreLeftOut(@TempDir Path folder) throws IOException {
+        TestSnapshots.withInterruptedCommit(folder);
+        Path database = folder.resolve("rescued.db");
+        try (EngineSession store = new MemoryEngine().open(folder.resolve("store"), Engines.OPTIONS)) {
+            new DamagedStore.Engine("store", store).writeTo(database, _ -> { });
+        }
+        try (EngineSession rescued = new BoltEngine().openInUse(folder.resolve("companions"), database, Engines.OPTIONS); EngineView view = rescued.view()) {
+            assertEquals(TestSnapshots.KEYS, view.count(Bucket.KEY));
+        }
     }
 }

@@ -73,6 +73,13 @@ class RestorationTest {
     }
 
     @Test
+    void rowsOfAnInterruptedCommitAreLeftOut() throws IOException {
+        snapshot = TestSnapshots.withInterruptedCommit(Files.createDirectory(folder.resolve("interrupted")));
+        restore().ok();
+        assertFalse(keys(Bucket.META).contains("tenonSplitCommit"));
+    }
+
+    @Test
     void walDirectoryMayBeElsewhere() {
         Path wal = folder.resolve("wal");
         restore("--wal-dir", wal).ok();

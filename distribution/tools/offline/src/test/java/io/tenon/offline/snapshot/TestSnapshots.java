@@ -13,6 +13,7 @@ import io.tenon.spi.storage.RowKeys;
 import io.tenon.spi.storage.export.ExportSource;
 import io.tenon.storage.memory.MemoryEngine;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
@@ -32,6 +33,15 @@ public final class TestSnapshots {
 
     public static Path snapshot(Path folder, String clusterVersion) throws IOException {
         return snapshot(folder, clusterVersion, new RowChanges());
+    }
+
+    /** Also has the first row of a further revision, as the database of a member that is between the commits of a large deletion. */
+    public static Path withInterruptedCommit(Path folder) throws IOException {
+        byte[] firstKey = RowKeys.tombstone(2 + KEYS, 0);
+        RowChanges rows = new RowChanges();
+        rows.put(Bucket.KEY, firstKey, StoredKeyValue.tombstone(utf8("key1")));
+        rows.put(Bucket.META, utf8("tenonSplitCommit"), ByteBuffer.allocate(Long.BYTES + firstKey.length).putLong(400).put(firstKey).array());
+        return snapshot(folder, "3.5.0", rows);
     }
 
     /** @param rows are in the snapshot, too */

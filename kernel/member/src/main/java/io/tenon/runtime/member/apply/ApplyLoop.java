@@ -446,6 +446,10 @@ public final class ApplyLoop implements Loop, CommitSink {
                 storage.beginChanges(applied, () -> machines.keyspace().revision(), nowNanos);
             }
             done += precheck.isIdle() ? 0 : precheck.step(request -> applier.refusalOfUser(applied, nowNanos, request));
+            if (storage.rowsChanged() && storage.holdsDerivedRows()) {
+                // The published rows refer to them even after they are saved.
+                publish();
+            }
             applying = applyCommitted();
             storage.sealIfDue(applied, nowNanos);
         }

@@ -15,6 +15,7 @@ import io.tenon.runtime.member.proposal.RequestCodec;
 import io.tenon.runtime.member.storage.StorageCoordinator;
 import io.tenon.spi.state.AlarmPort;
 import io.tenon.spi.state.ApplyContext;
+import io.tenon.spi.state.DerivedRows;
 import io.tenon.spi.state.MembershipPort;
 import io.tenon.spi.state.Ports;
 import io.tenon.spi.state.RequestKind;
@@ -261,6 +262,11 @@ final class EntryApplier {
         @Override
         public void put(Bucket bucket, byte[] key, byte[] value) {
             parts.storage.put(bucket, key, value);
+        }
+
+        @Override
+        public void putAll(DerivedRows rows) {
+            parts.storage.putAll(rows);
         }
 
         @Override

@@ -16,6 +16,7 @@ import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.runtime.member.storage.EngineGenerations;
 import io.tenon.runtime.member.storage.LogFingerprint;
 import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.runtime.member.storage.SplitCommit;
 import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineOptions;
@@ -159,6 +160,7 @@ public final class EngineOpener {
             databaseFiles.setInheritedAside(snapshotIndex);
         }
         check.requireContinued(log, session);
+        SplitCommit.rollBack(session, session.applied().index());
         if (session.applied().index() == 0) {
             check.requireCompleteLog(log);
             check.requireNoRows(session);

@@ -116,14 +116,20 @@ public final class MachineSeat extends Seat<StateMachine> {
     @Override
     public void leave(StateMachine machine) {
         failed.remove(machine);
+        boolean[] hasDerivedRows = {false};
         applyLoop.runAtRest(() -> {
             if (!parts.machines().inOrder().contains(machine)) {
                 return;
             }
             parts.applyLoop().pause(true);
             parts.machines().remove(machine);
+            hasDerivedRows[0] = parts.storage().holdsDerivedRows() && parts.storage().attached();
             machine.handOver().ifPresent(handover -> parked.park(machine.id(), machine.order(), handover, parts.applyLoop().applied()));
         });
+        // Derived rows are computed by classes of the bundle that leaves.
+        if (hasDerivedRows[0]) {
+            applyLoop.saveAll();
+        }
         LOG.info("state machine stopped machine={} handed-over={}", machine.id(), parked.has(machine.id()));
     }
 

@@ -8,6 +8,7 @@ import io.tenon.api.backup.ChangeFeed.Row;
 import io.tenon.api.backup.ChangeFeed.StoreView;
 import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.spi.state.DerivedRows;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.RowKeys;
@@ -64,6 +65,8 @@ public final class ChangeBuffer {
     private final List<Row> rows = new ArrayList<>();
     private final CRC32C crc = new CRC32C();
     private long rowsBytes;
+    /** Some rows of the entry that is being applied were not recorded. */
+    private boolean lacksRows;
     private Optional<Row> anchorRow = Optional.empty();
     private long revision;
     private long lastIndex;
@@ -163,6 +166,18 @@ public final class ChangeBuffer {
         add(row, key.length + value.length);
     }
 
+    /** The entry has rows that do not fit into memory. It is dropped with all earlier ones, and the reader takes their rows from a view. */
+    void skip(DerivedRows skipped) {
+        if (isOn()) {
+            lacksRows = true;
+            // The first row may be the anchor of its revision.
+            skipped.scan((key, value) -> {
+                put(Bucket.KEY, key, value);
+                return false;
+            });
+        }
+    }
+
     void delete(Bucket bucket, byte[] key) {
         if (isOn() && bucket.isEtcds() && bucket != Bucket.KEY) {
             add(new Row(bucket, key, Optional.empty()), key.length);
@@ -180,7 +195,9 @@ public final class ChangeBuffer {
             return;
         }
         addChecksum(mark.index(), data);
-        if (!rows.isEmpty()) {
+        if (lacksRows) {
+            dropAllUpTo(mark);
+        } else if (!rows.isEmpty()) {
             Entry entry = new Entry(mark.index(), mark.term(), revision, wallMillis.getAsLong(), List.copyOf(rows));
             entries.put(mark.index(), new Recorded(entry, anchorRow, ENTRY_BYTES + rowsBytes));
             sizeBytes.addAndGet(ENTRY_BYTES + rowsBytes);
@@ -193,6 +210,16 @@ public final class ChangeBuffer {
         while (dropped && sizeBytes.get() > maxBytes) {
             dropped = dropOldest(mark.index());
         }
+    }
+
+    private synchronized void dropAllUpTo(LogMark mark) {
+        start = Optional.of(new Recorded(new Entry(mark.index(), mark.term(), revision, wallMillis.getAsLong(), List.of()), anchorRow, 0));
+        entries.clear();
+        sizeBytes.set(0);
+        lastIndex = mark.index();
+        rows.clear();
+        rowsBytes = 0;
+        lacksRows = false;
     }
 
     /** The empty entry of a new leader is the same in every cluster, so it gets the checksum before it. */

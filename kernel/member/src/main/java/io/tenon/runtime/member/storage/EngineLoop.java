@@ -11,6 +11,7 @@ import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineSize;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.SealedBatch;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,7 +44,8 @@ final class EngineLoop implements Loop {
 
     /** The tasks of the engine, in order. */
     sealed interface Task {
-        record Commit(MemTable memTable) implements Task {
+        /** @param maxPieceBytes of each commit, if the batch has derived rows */
+        record Commit(MemTable memTable, long maxPieceBytes) implements Task {
         }
 
         /** @param onDropped called instead if the engine goes away first, on the thread that closes it */
@@ -198,7 +200,7 @@ final class EngineLoop implements Loop {
         work = new EngineWork(rewrites ? EngineWork.Kind.REWRITE : EngineWork.Kind.WRITE, work.finished());
         try {
             switch (task) {
-                case Task.Commit(MemTable memTable) -> commit(memTable);
+                case Task.Commit(MemTable memTable, long maxPieceBytes) -> save(memTable, maxPieceBytes);
                 case Task.Flush(Consumer<LogMark> onDurable, Runnable onDropped) -> onDurable.accept(session.flush());
                 case Task.View(Consumer<EngineView> onView, Runnable onDropped) -> onView.accept(lendView());
                 case Task.Copy(Spool to, Consumer<EngineView> onView, Runnable onDropped) -> {
@@ -214,14 +216,29 @@ final class EngineLoop implements Loop {
         }
     }
 
-    private void commit(MemTable memTable) throws EngineException {
-        long startNanos = clock.nowNanos();
-        session.commit(memTable, memTable.mark());
-        times.commits().record(clock.nowNanos() - startNanos);
-        spool.ifPresent(to -> to.append(memTable.mark(), memTable));
+    /** All commits of a batch are one task, so that no other task sees a part of it. */
+    private void save(MemTable memTable, long maxPieceBytes) throws EngineException {
+        if (memTable.hasDerivedRows()) {
+            SplitCommit.save(memTable, session.applied(), maxPieceBytes, this::commitPiece);
+        } else {
+            commit(memTable, memTable.mark());
+        }
         size = session.size();
         reclaimable = true;
         listener.onSaved.accept(new SavedSegment(this, memTable, new SharedView(view())));
+    }
+
+    /** Each piece counts as progress, so that a long deletion is not taken for a disk that hangs. */
+    private void commitPiece(SealedBatch piece, LogMark applied) throws EngineException {
+        commit(piece, applied);
+        work = new EngineWork(EngineWork.Kind.WRITE, work.finished() + 1);
+    }
+
+    private void commit(SealedBatch batch, LogMark applied) throws EngineException {
+        long startNanos = clock.nowNanos();
+        session.commit(batch, applied);
+        times.commits().record(clock.nowNanos() - startNanos);
+        spool.ifPresent(to -> to.append(applied, batch));
     }
 
     /** If the disk lacks space for a rewrite, the store stays unchanged; if the failure has damaged it, the next commit fails. */

@@ -1,6 +1,7 @@
 package io.tenon.runtime.member.storage;
 
 import io.tenon.api.consensus.LogMark;
+import io.tenon.spi.state.DerivedRows;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.RowVisitor;
 import io.tenon.spi.storage.SealedBatch;
@@ -12,14 +13,20 @@ import java.util.Optional;
 /**
  * One batch for the engine: open while the apply loop appends to it, then sealed. Rows of the keyspace arrive in ascending key order
  * (revisions only grow), so they are kept in two plain arrays and found by binary search. Readers see the first {@code n} of them, where
- * {@code n} was published with a volatile write; these never change again.
+ * {@code n} was published with a volatile write; these never change again. One place of the arrays may stand for many {@link DerivedRows}.
  */
 final class MemTable implements SealedBatch {
     private static final int FIRST_CAPACITY = 256;
+    private static final byte[] NO_BOUND = {};
 
     private byte[][] keys = new byte[FIRST_CAPACITY][];
-    private byte[][] values = new byte[FIRST_CAPACITY][];
+    /** The value of a row as a {@code byte[]}, or the {@link DerivedRows} that begin with the key. */
+    private Object[] values = new Object[FIRST_CAPACITY];
     private int count;
+    private int newRows;
+    private byte[] lastKey = {};
+    private boolean hasDerivedRows;
+    private long copiedBytes;
     /** Everything that is not a new row of the keyspace, in order. */
     private final List<Operation> others = new ArrayList<>();
     private int deletions;
@@ -36,8 +43,23 @@ final class MemTable implements SealedBatch {
             others.add(new Operation(bucket, key, Optional.of(value)));
             return;
         }
-        if (count > 0 && Arrays.compareUnsigned(keys[count - 1], key) >= 0) {
-            throw new IllegalStateException("row " + hex(key) + " does not follow " + hex(keys[count - 1]));
+        append(key, value);
+        newRows++;
+        lastKey = key;
+    }
+
+    /** Adds the rows without computing them. */
+    void putAll(DerivedRows rows) {
+        append(rows.firstKey(), rows);
+        sizeBytes += rows.sizeBytes();
+        newRows += rows.count();
+        lastKey = rows.lastKey();
+        hasDerivedRows = true;
+    }
+
+    private void append(byte[] key, Object value) {
+        if (count > 0 && Arrays.compareUnsigned(lastKey, key) >= 0) {
+            throw new IllegalStateException("row " + hex(key) + " does not follow " + hex(lastKey));
         }
         if (count == keys.length) {
             keys = Arrays.copyOf(keys, count * 2);
@@ -74,13 +96,33 @@ final class MemTable implements SealedBatch {
         return others;
     }
 
+    /** A new batch with the {@link #others} of this one. */
+    MemTable withoutNewRows() {
+        MemTable rest = new MemTable();
+        others.forEach(other -> other.value.ifPresentOrElse(value -> rest.put(other.bucket, other.key, value), () -> rest.delete(other.bucket, other.key)));
+        return rest;
+    }
+
+    boolean hasDerivedRows() {
+        return hasDerivedRows;
+    }
+
+    /** Notes the heap that copies of derived rows take in this batch. */
+    void addCopiedBytes(long bytes) {
+        copiedBytes += bytes;
+    }
+
+    long copiedBytes() {
+        return copiedBytes;
+    }
+
     int deletions() {
         return deletions;
     }
 
     @Override
     public int operations() {
-        return count + others.size();
+        return newRows + others.size();
     }
 
     @Override
@@ -91,9 +133,10 @@ final class MemTable implements SealedBatch {
     /** New rows of the keyspace come before its deletions: a row that was written and compacted in one batch is deleted in the end. */
     @Override
     public void replay(Visitor visitor) {
-        for (int row = 0; row < count; row++) {
-            visitor.put(Bucket.KEY, keys[row], values[row]);
-        }
+        slice().scan(NO_BOUND, NO_BOUND, (key, value) -> {
+            visitor.put(Bucket.KEY, key, value);
+            return true;
+        });
         for (Bucket bucket : Bucket.values()) {
             for (Operation operation : others) {
                 if (operation.bucket == bucket) {
@@ -109,11 +152,19 @@ final class MemTable implements SealedBatch {
     }
 
     /** The keyspace rows that a segment had at some instant. */
-    record Slice(byte[][] keys, byte[][] values, int count) {
+    record Slice(byte[][] keys, Object[] values, int count) {
 
         Optional<byte[]> get(byte[] key) {
-            int place = bisect(key);
-            return place < count && Arrays.equals(keys[place], key) ? Optional.of(values[place]) : Optional.empty();
+            int place = floor(key);
+            if (place < count && values[place] instanceof byte[] value) {
+                return Arrays.equals(keys[place], key) ? Optional.of(value) : Optional.empty();
+            }
+            byte[][] found = new byte[1][];
+            scan(key, Arrays.copyOf(key, key.length + 1), (_, value) -> {
+                found[0] = value;
+                return false;
+            });
+            return Optional.ofNullable(found[0]);
         }
 
         boolean mayHold(byte[] key) {
@@ -122,21 +173,25 @@ final class MemTable implements SealedBatch {
 
         /** Returns false when the visitor stopped. */
         boolean scan(byte[] from, byte[] toExclusive, RowVisitor visitor) {
-            for (int place = bisect(from); place < count; place++) {
-                if (toExclusive.length > 0 && Arrays.compareUnsigned(keys[place], toExclusive) >= 0) {
-                    return true;
-                }
-                if (!visitor.row(keys[place], values[place])) {
+            RowVisitor within = (key, value) -> Arrays.compareUnsigned(key, from) < 0 || !isBefore(key, toExclusive) || visitor.row(key, value);
+            for (int place = floor(from); place < count && isBefore(keys[place], toExclusive); place++) {
+                boolean isWanted = values[place] instanceof DerivedRows rows ? rows.scan(within) : within.row(keys[place], (byte[]) values[place]);
+                if (!isWanted) {
                     return false;
                 }
             }
             return true;
         }
 
-        /** The first place whose key is not below this one. */
-        private int bisect(byte[] key) {
+        /** An empty end is no bound. */
+        static boolean isBefore(byte[] key, byte[] end) {
+            return end.length == 0 || Arrays.compareUnsigned(key, end) < 0;
+        }
+
+        /** The last place whose key is not above this one, or 0 if there is none. */
+        private int floor(byte[] key) {
             int found = Arrays.binarySearch(keys, 0, count, key, Arrays::compareUnsigned);
-            return found < 0 ? -found - 1 : found;
+            return found < 0 ? Math.max(0, -found - 2) : found;
         }
     }
 }

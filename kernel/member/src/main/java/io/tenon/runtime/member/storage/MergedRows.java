@@ -1,5 +1,7 @@
 package io.tenon.runtime.member.storage;
 
+import static io.tenon.runtime.member.storage.MemTable.Slice.isBefore;
+
 import io.tenon.spi.state.Rows;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineClosedException;
@@ -76,10 +78,6 @@ final class MergedRows implements Rows {
         for (int at = 0; at < slices.length && going[0]; at++) {
             going[0] = slices[at].scan(from, toExclusive, visitor);
         }
-    }
-
-    private static boolean isBefore(byte[] key, byte[] end) {
-        return end.length == 0 || Arrays.compareUnsigned(key, end) < 0;
     }
 
     /**

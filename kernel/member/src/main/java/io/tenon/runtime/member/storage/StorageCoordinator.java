@@ -4,6 +4,7 @@ import io.tenon.api.backup.ChangeFeed.StoreView;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.metrics.MetricSink;
+import io.tenon.spi.state.DerivedRows;
 import io.tenon.spi.state.Rows;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineClosedException;
@@ -38,6 +39,12 @@ public final class StorageCoordinator {
     /** Deletions that seal a batch. Fewer than other changes: new rows share pages, but each deletion may touch a page of its own. */
     private static final int MOST_DELETIONS = 1_000;
 
+    /** Copies of derived rows may take a quarter of the limit of unsaved rows, and each commit of those that are not copied an eighth. */
+    private static final int TAIL_PARTS_PER_COPIES = 4;
+    private static final int TAIL_PARTS_PER_PIECE = 8;
+    /** The heap that a row takes in a batch beside its key and value. */
+    private static final int ROW_BYTES = 56;
+
     /** Limits of a batch that waits for the continuous backup: see {@link #awaitsBackup}. */
     private static final long BACKUP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int MAX_WAITING_OPERATIONS = 100_000;
@@ -56,6 +63,7 @@ public final class StorageCoordinator {
     private final List<SharedView> superseded = new ArrayList<>();
     private final List<Runnable> whenReleased = new ArrayList<>();
     private boolean changed;
+    private boolean holdsDerivedRows;
     private volatile EngineSize lastSize = new EngineSize(0, 0);
     private final AtomicLong sealedBytes = new AtomicLong();
     private long openSinceNanos;
@@ -100,6 +108,30 @@ public final class StorageCoordinator {
         changes.put(bucket, key, value);
     }
 
+    /**
+     * Copies the rows if they fit. Otherwise they stay derived, and no further entry is applied until they are saved: they keep the state of their machine
+     * in memory, and further entries would build a second one beside it.
+     */
+    public void putAll(DerivedRows rows) {
+        long heapBytes = rows.sizeBytes() + (long) ROW_BYTES * rows.count();
+        if (segments.stream().mapToLong(MemTable::copiedBytes).sum() + heapBytes <= limits.mostTailBytes() / TAIL_PARTS_PER_COPIES) {
+            open().addCopiedBytes(heapBytes);
+            rows.scan((key, value) -> {
+                put(Bucket.KEY, key, value);
+                return true;
+            });
+        } else {
+            open().putAll(rows);
+            changes.skip(rows);
+            holdsDerivedRows = true;
+        }
+    }
+
+    /** True while unsaved or published rows include derived ones. */
+    public boolean holdsDerivedRows() {
+        return holdsDerivedRows;
+    }
+
     public void delete(Bucket bucket, byte[] key) {
         open().delete(bucket, key);
         changes.delete(bucket, key);
@@ -141,6 +173,7 @@ public final class StorageCoordinator {
     /** {@link #rows} were published: new readers no longer use older views. */
     public void rowsPublished() {
         changed = false;
+        holdsDerivedRows = holdsDerivedRows && segments.stream().anyMatch(MemTable::hasDerivedRows);
         releaseSuperseded();
     }
 
@@ -169,7 +202,7 @@ public final class StorageCoordinator {
 
     /** False while so many rows are unsaved that the loop must not apply more. */
     public boolean hasRoom() {
-        return sealedBytes.get() + open().sizeBytes() < limits.mostTailBytes();
+        return !holdsDerivedRows && sealedBytes.get() + open().sizeBytes() < limits.mostTailBytes();
     }
 
     /** An entry was applied, but some of its rows come later: nothing is sealed before {@link #entryComplete}. */
@@ -206,7 +239,7 @@ public final class StorageCoordinator {
             openSinceNanos = nowNanos;
             return;
         }
-        boolean due = nowNanos - dueAtNanos() >= 0 || open.operations() >= limits.batchOps()
+        boolean due = nowNanos - dueAtNanos() >= 0 || open.hasDerivedRows() || open.operations() >= limits.batchOps()
                 || open.deletions() >= MOST_DELETIONS || open.sizeBytes() >= limits.batchBytes()
                 || (open.sizeBytes() >= MAX_IDLE_BATCH_BYTES && sealedBytes.get() == 0);
         if (due && engine.isPresent() && engine.get().hasRoom()) {
@@ -223,7 +256,7 @@ public final class StorageCoordinator {
             freeAtNanos = nowNanos;
             return false;
         }
-        return nowNanos - freeAtNanos < BACKUP_TIMEOUT_NANOS && open.operations() < MAX_WAITING_OPERATIONS
+        return nowNanos - freeAtNanos < BACKUP_TIMEOUT_NANOS && open.operations() < MAX_WAITING_OPERATIONS && !open.hasDerivedRows()
                 && open.sizeBytes() < Math.min(limits.batchBytes(), limits.mostTailBytes() / 2);
     }
 
@@ -318,13 +351,20 @@ public final class StorageCoordinator {
         open.seal(applied);
         changes.sealed();
         sealedBytes.addAndGet(open.sizeBytes());
-        engine.orElseThrow().submit(new EngineLoop.Task.Commit(open));
+        engine.orElseThrow().submit(commitOf(open));
         segments.add(new MemTable());
         openSinceNanos = nowNanos;
         freeAtNanos = nowNanos;
     }
 
-    /** A view of what is saved, for restoring state; the caller closes it. Thread-safe. */
+    private EngineLoop.Task commitOf(MemTable memTable) {
+        return new EngineLoop.Task.Commit(memTable, Math.min(ImportBatch.MOST_BYTES, limits.mostTailBytes() / TAIL_PARTS_PER_PIECE));
+    }
+
+    /**
+     * A view of the last commit; the caller closes it. While a batch is being saved, the view may have a part of its rows ({@link SplitCommit}), so state is
+     * restored from it only when all batches are saved. Thread-safe.
+     */
     public EngineView openView() {
         return engine.orElseThrow(EngineClosedException::new).view();
     }
@@ -382,7 +422,7 @@ public final class StorageCoordinator {
             sealedBytes.addAndGet(-segments.removeFirst().sizeBytes());
         }
         for (MemTable memTable : segments.subList(0, segments.size() - 1)) {
-            engine.get().submit(new EngineLoop.Task.Commit(memTable));
+            engine.get().submit(commitOf(memTable));
         }
     }
 
@@ -408,6 +448,7 @@ public final class StorageCoordinator {
         segments.clear();
         segments.add(new MemTable());
         sealedBytes.set(0);
+        holdsDerivedRows = false;
     }
 
     /**

@@ -12,6 +12,7 @@ import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowKeys;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -134,5 +135,17 @@ class ChangeBufferTest {
         buffer.tick(TimeUnit.MINUTES.toNanos(2));
         assertEquals(1, closedViews.get());
         assertEquals(Optional.empty(), buffer.takeOrigin());
+    }
+
+    @Test
+    void entryWithSkippedRowsIsDroppedWithAllBefore() {
+        put(11, 101);
+        buffer.skip(new NumberedRows(102, 0, 5));
+        buffer.applied(new LogMark(1, 12), ByteString.EMPTY);
+        put(13, 103);
+        assertEquals(Optional.empty(), indexesAfter(11));
+        assertEquals(Optional.of(List.of(13L)), indexesAfter(12));
+        assertEquals(Optional.of(new ChangeFeed.Position(12, 1, 102, ChangeFeed.Position.anchorOf(RowKeys.tombstone(102, 0), new byte[1]))),
+                buffer.position(12));
     }
 }

@@ -60,7 +60,7 @@ public final class FakeEngineSession implements EngineSession, EngineView {
 
             @Override
             public void delete(Bucket bucket, byte[] key) {
-                throw new AssertionError("nothing is deleted in an import");
+                table(bucket).remove(key);
             }
         });
         place("consistent_index", mark.index());
@@ -131,7 +131,11 @@ public final class FakeEngineSession implements EngineSession, EngineView {
 
     @Override
     public void scan(Bucket bucket, byte[] from, byte[] toExclusive, RowVisitor visitor) {
-        throw new AssertionError("not asked for in these tests");
+        for (Map.Entry<byte[], byte[]> row : table(bucket).tailMap(from).entrySet()) {
+            if (!MemTable.Slice.isBefore(row.getKey(), toExclusive) || !visitor.row(row.getKey(), row.getValue())) {
+                return;
+            }
+        }
     }
 
     @Override

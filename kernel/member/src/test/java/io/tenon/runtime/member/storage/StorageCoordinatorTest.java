@@ -1,12 +1,14 @@
 package io.tenon.runtime.member.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.consensus.LogMark;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineException;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.testkit.ManualLoopHost;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -232,5 +234,46 @@ class StorageCoordinatorTest {
         }
         loops.stepUntilIdle();
         assertEquals(List.of(1), session.batches);
+    }
+
+    private List<Integer> valuesOf(byte[] from, byte[] to) {
+        List<Integer> values = new ArrayList<>();
+        storage.rows().scan(Bucket.KEY, from, to, (_, value) -> values.add((int) value[0]));
+        return values;
+    }
+
+    @Test
+    void derivedRowsThatFitAreCopied() {
+        storage.putAll(new NumberedRows(2, 0, 50_000));
+        assertTrue(storage.hasRoom());
+        storage.putAll(new NumberedRows(3, 0, 50_000));
+        assertFalse(storage.hasRoom());
+    }
+
+    @Test
+    void derivedRowsPauseEntriesUntilSavedAndPublished() {
+        storage.putAll(new NumberedRows(2, 0, 60_000));
+        storage.rowsPublished();
+        assertFalse(storage.hasRoom());
+        storage.sealIfDue(mark(7), loops.nowNanos());
+        view(7);
+        loops.stepUntilIdle();
+        assertEquals(List.of("view of 7"), told);
+        assertEquals(60_000, session.count(Bucket.KEY));
+        assertFalse(storage.hasRoom());
+        storage.rowsPublished();
+        assertTrue(storage.hasRoom());
+    }
+
+    @Test
+    void derivedRowsAreReadLikeOthers() {
+        storage.put(Bucket.KEY, RowKeys.put(2, 0), new byte[] {-1});
+        storage.putAll(new NumberedRows(3, 0, 1 << 16));
+        storage.put(Bucket.KEY, RowKeys.put(4, 0), new byte[] {-4});
+        assertEquals(List.of(-1, 0, 1), valuesOf(new byte[0], RowKeys.put(3, 2)));
+        assertEquals(List.of(5, 6), valuesOf(RowKeys.put(3, 5), RowKeys.put(3, 7)));
+        assertEquals(List.of(-1, -4), valuesOf(RowKeys.put(3, (1 << 16) - 1), new byte[0]));
+        assertEquals(9, storage.rows().get(Bucket.KEY, RowKeys.tombstone(3, 9)).orElseThrow()[0]);
+        assertTrue(storage.rows().get(Bucket.KEY, RowKeys.put(3, 9)).isEmpty());
     }
 }

@@ -1,0 +1,122 @@
+package io.tenon.runtime.member.storage;
+
+import io.tenon.api.consensus.LogMark;
+import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.EngineCorruptException;
+import io.tenon.spi.storage.EngineException;
+import io.tenon.spi.storage.EngineSession;
+import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowKeys;
+import io.tenon.spi.storage.SealedBatch;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves a batch in several commits, because an engine holds a whole commit in memory (ADR 100).
+ *
+ * <p>The first commits have only new rows of the keyspace, keep the store's place in the log, and write a marker that names the first of these rows. The last
+ * commit has all other changes and the new place, and removes the marker. So a store with the marker is the state at its place, plus rows at the end of the
+ * keyspace. {@link #rollBack} removes those, and the log brings them again. Format: {@code docs/formats/data-directory.md}.
+ */
+public final class SplitCommit {
+    private static final Logger LOG = LoggerFactory.getLogger(SplitCommit.class);
+    private static final byte[] MARKER = "tenonSplitCommit".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] NO_BOUND = {};
+
+    private SplitCommit() {
+    }
+
+    /** Makes one commit. */
+    @FunctionalInterface
+    interface Target {
+        void commit(SealedBatch batch, LogMark applied) throws EngineException;
+    }
+
+    /**
+     * @param saved         the store's place in the log
+     * @param maxPieceBytes a commit ends with the row that reaches this size
+     */
+    static void save(MemTable batch, LogMark saved, long maxPieceBytes, Target target) throws EngineException {
+        // After a replacement of the engine's bundle, the batch at the store's own place is saved again. Its rows must not come under a marker.
+        if (saved.index() < batch.mark().index()) {
+            saveKeyspace(batch.slice(), saved, maxPieceBytes, target);
+        }
+        MemTable last = batch.withoutNewRows();
+        last.delete(Bucket.META, MARKER);
+        target.commit(last, batch.mark());
+    }
+
+    private static void saveKeyspace(MemTable.Slice rows, LogMark saved, long maxPieceBytes, Target target) throws EngineException {
+        byte[] firstKey = rows.keys()[0];
+        byte[] marker = ByteBuffer.allocate(Long.BYTES + firstKey.length).putLong(saved.index()).put(firstKey).array();
+        byte[][] next = {firstKey};
+        for (boolean isAtEnd = false; !isAtEnd;) {
+            ImportBatch piece = new ImportBatch();
+            isAtEnd = rows.scan(next[0], NO_BOUND, (key, value) -> {
+                piece.add(Bucket.KEY, key, value);
+                next[0] = Arrays.copyOf(key, key.length + 1);
+                return piece.operations() < ImportBatch.MOST_ROWS && piece.sizeBytes() < maxPieceBytes;
+            });
+            piece.add(Bucket.META, MARKER, marker);
+            target.commit(piece, saved);
+        }
+    }
+
+    /**
+     * Removes the rows of a batch whose last commit a crash has prevented. Writes nothing to any other store. Called before the rows of a newly opened store
+     * are read; blocks on the disk. After a crash in this method, the next call continues.
+     *
+     * @param appliedIndex the store's place in the log
+     */
+    public static void rollBack(EngineSession session, long appliedIndex) throws EngineException {
+        Optional<byte[]> marker;
+        try (EngineView view = session.view()) {
+            marker = view.get(Bucket.META, MARKER);
+        }
+        if (marker.isEmpty()) {
+            return;
+        }
+        byte[] firstKey = Arrays.copyOfRange(marker.get(), Math.min(Long.BYTES, marker.get().length), marker.get().length);
+        if (!RowKeys.isWellFormed(firstKey)) {
+            throw new EngineCorruptException("meta/tenonSplitCommit names no revision: " + MemTable.hex(marker.get()));
+        }
+        if (ByteBuffer.wrap(marker.get()).getLong() == appliedIndex) {
+            long rows = removeFrom(firstKey, session);
+            LOG.info("removed the rows of an interrupted commit, which the log has too applied-index={} from-revision={} rows={}", appliedIndex,
+                    RowKeys.main(firstKey), rows);
+        } else {
+            // Later rows follow those of the interrupted commit, so none may be removed.
+            LOG.warn("a crash interrupted a large deletion, and etcd or an older release has continued this store, so its revisions may differ from those of "
+                    + "other members; compare them with \"etcdctl endpoint hashkv --cluster\" from-revision={}", RowKeys.main(firstKey));
+        }
+        ImportBatch last = new ImportBatch();
+        last.change(Bucket.META, MARKER, Optional.empty());
+        session.commit(last, session.applied());
+        session.flush();
+    }
+
+    private static long removeFrom(byte[] firstKey, EngineSession session) throws EngineException {
+        long removed = 0;
+        while (true) {
+            ImportBatch piece = new ImportBatch();
+            // The values count, because an engine rewrites the pages that contain them.
+            long[] bytes = {0};
+            try (EngineView view = session.view()) {
+                view.scan(Bucket.KEY, firstKey, NO_BOUND, (key, value) -> {
+                    piece.change(Bucket.KEY, key, Optional.empty());
+                    bytes[0] += key.length + value.length;
+                    return piece.operations() < ImportBatch.MOST_ROWS && bytes[0] < ImportBatch.MOST_BYTES;
+                });
+            }
+            if (piece.operations() == 0) {
+                return removed;
+            }
+            session.commit(piece, session.applied());
+            removed += piece.operations();
+        }
+    }
+}

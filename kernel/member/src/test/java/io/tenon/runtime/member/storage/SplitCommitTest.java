@@ -1,0 +1,93 @@
+package io.tenon.runtime.member.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.tenon.api.consensus.LogMark;
+import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.EngineException;
+import io.tenon.spi.storage.RowKeys;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class SplitCommitTest {
+    private static final LogMark BEFORE = new LogMark(1, 5);
+    private static final LogMark AFTER = new LogMark(1, 7);
+    private static final long PIECE_BYTES = 4 * NumberedRows.ROW_BYTES;
+
+    private final FakeEngineSession session = new FakeEngineSession();
+    private final MemTable batch = new MemTable();
+    private Map<String, Integer> rowsBefore = Map.of();
+
+    @BeforeEach
+    void fill() throws EngineException {
+        MemTable earlier = new MemTable();
+        earlier.put(Bucket.KEY, RowKeys.put(2, 0), new byte[] {1});
+        earlier.put(Bucket.LEASE, new byte[] {1}, new byte[] {1});
+        session.commit(earlier, BEFORE);
+        rowsBefore = session.rows();
+        batch.put(Bucket.KEY, RowKeys.put(3, 0), new byte[] {1, 2});
+        batch.putAll(new NumberedRows(4, 0, 6));
+        batch.putAll(new NumberedRows(4, 6, 3));
+        batch.delete(Bucket.KEY, RowKeys.put(2, 0));
+        batch.delete(Bucket.LEASE, new byte[] {1});
+        batch.seal(AFTER);
+    }
+
+    private void crashAfter(int commits) {
+        int last = session.marks.size() + commits;
+        assertThrows(EngineException.class, () -> SplitCommit.save(batch, session.applied(), PIECE_BYTES, (piece, mark) -> {
+            session.commit(piece, mark);
+            if (session.marks.size() == last) {
+                throw new EngineException("crash");
+            }
+        }));
+    }
+
+    private Map<String, Integer> rowsAfter() throws EngineException {
+        FakeEngineSession whole = new FakeEngineSession();
+        whole.commit(batch, AFTER);
+        return whole.rows();
+    }
+
+    @Test
+    void onlyTheLastCommitAdvancesTheMark() throws EngineException {
+        SplitCommit.save(batch, BEFORE, PIECE_BYTES, session::commit);
+        assertEquals(List.of(BEFORE, BEFORE, BEFORE, BEFORE, AFTER), session.marks);
+        assertEquals(List.of(2, 5, 5, 3, 3), session.batches);
+        assertEquals(rowsAfter(), session.rows());
+    }
+
+    @Test
+    void rollbackRestoresTheRowsBefore() throws EngineException {
+        for (int commits = 1; commits <= 3; commits++) {
+            crashAfter(commits);
+            SplitCommit.rollBack(session, BEFORE.index());
+            assertEquals(rowsBefore, session.rows());
+        }
+    }
+
+    @Test
+    void storeWithoutMarkerIsNotWritten() throws EngineException {
+        SplitCommit.rollBack(session, BEFORE.index());
+        assertEquals(List.of(BEFORE), session.marks);
+    }
+
+    @Test
+    void storeThatAnotherProgramContinuedKeepsItsRows() throws EngineException {
+        crashAfter(1);
+        session.commit(batch, AFTER);
+        SplitCommit.rollBack(session, AFTER.index());
+        assertEquals(rowsAfter(), session.rows());
+    }
+
+    @Test
+    void batchThatIsSavedAgainIsNeverRolledBack() throws EngineException {
+        session.commit(batch, AFTER);
+        crashAfter(1);
+        SplitCommit.rollBack(session, AFTER.index());
+        assertEquals(rowsAfter(), session.rows());
+    }
+}
