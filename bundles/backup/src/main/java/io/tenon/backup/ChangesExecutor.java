@@ -227,13 +227,37 @@ final class ChangesExecutor implements AutoCloseable {
         FileUpload upload = writer(action.timeline(), action.space());
         BackupFile head = action.head();
         Backlog before = backlog();
-        Optional<List<ChangeFeed.Entry>> entries = feed.read(head.index(), settings.fileBytes());
+        Optional<List<ChangeFeed.Entry>> entries = feed.read(head.index(), settings.fileBytes()).map(ChangesExecutor::ofOneFile);
         Optional<BackupFile.State> end = entries.map(read -> endOf(read, head, before));
         onEntriesRead.run();
-        if (end.isEmpty()) {
+        try {
+            if (end.isPresent()) {
+                BackupFile draft = draft(BackupFile.Kind.CHANGES, head.index(), end.get());
+                if (entries.orElseThrow().stream().noneMatch(ChangesExecutor::isLarge)) {
+                    return upload.changes(draft, head, entries.get(), action.lateRevision());
+                }
+                try (StoreView view = member.view()) {
+                    var large = new FileUpload.LargeEntry(entries.get().getFirst(), view.rows(), diskGuard(member));
+                    if (large.isComplete()) {
+                        return upload.largeChange(draft, head, large, action.lateRevision());
+                    }
+                }
+            }
             return uploadFromStore(upload, head, before);
+        } catch (EngineClosedException replaced) {
+            close();
+            throw new IOException("the storage engine was replaced during the upload", replaced);
         }
-        return upload.changes(draft(BackupFile.Kind.CHANGES, head.index(), end.get()), head, entries.orElseThrow(), action.lateRevision());
+    }
+
+    /** A large entry gets a file of its own, so that the entries before it are uploaded even if a compaction has removed its rows. */
+    private static List<ChangeFeed.Entry> ofOneFile(List<ChangeFeed.Entry> entries) {
+        long usual = entries.stream().takeWhile(entry -> !isLarge(entry)).count();
+        return entries.stream().limit(Math.max(1, usual)).toList();
+    }
+
+    private static boolean isLarge(ChangeFeed.Entry entry) {
+        return entry.storedKeyRows() > 0;
     }
 
     /** Without entries, the file closes a hole in which no row was written. */
@@ -252,20 +276,15 @@ final class ChangesExecutor implements AutoCloseable {
 
     /** The feed lacks changes after the head. The store still has their keys, unless a compaction has passed them. */
     private BackupFile uploadFromStore(FileUpload upload, BackupFile head, Backlog before) throws IOException, InterruptedException {
-        try {
-            // After a failure the view of the origin is kept for the next attempt: a compaction may have followed it.
-            if (origin.isPresent() && origin.get().view.position().index() > head.index()) {
-                Origin from = origin.get();
-                origin = Optional.of(new Origin(from.view, from.takenNanos, from.attempts + 1));
-                return bridgeOrGap(upload, head, from.view, from.end());
-            }
-            close();
-            try (StoreView view = member.view()) {
-                return bridgeOrGap(upload, head, view, BackupMember.stateOf(view, before.applied().index()));
-            }
-        } catch (EngineClosedException replaced) {
-            close();
-            throw new IOException("the storage engine was replaced during the upload", replaced);
+        // After a failure the view of the origin is kept for the next attempt: a compaction may have followed it.
+        if (origin.isPresent() && origin.get().view.position().index() > head.index()) {
+            Origin from = origin.get();
+            origin = Optional.of(new Origin(from.view, from.takenNanos, from.attempts + 1));
+            return bridgeOrGap(upload, head, from.view, from.end());
+        }
+        close();
+        try (StoreView view = member.view()) {
+            return bridgeOrGap(upload, head, view, BackupMember.stateOf(view, before.applied().index()));
         }
     }
 

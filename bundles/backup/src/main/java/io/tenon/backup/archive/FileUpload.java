@@ -73,12 +73,31 @@ public final class FileUpload {
     public BackupFile changes(BackupFile draft, BackupFile previous, List<ChangeFeed.Entry> entries, long lateRevision) throws IOException {
         return write(draft, _ -> { }, file -> {
             file.begin(previous.name());
-            for (ChangeFeed.Entry entry : entries) {
-                file.entry(entry.index(), entry.revision(), entry.epochMillis(), entry.revision() <= lateRevision ? Records.LATE : 0);
-                for (ChangeFeed.Row row : entry.rows()) {
-                    file.row(row.value().isPresent() ? Records.PUT : Records.DELETE, row.bucket(), row.key(), row.value().orElseGet(() -> new byte[0]));
-                }
-            }
+            entries.forEach(entry -> file.entry(entry, lateRevision));
+        });
+    }
+
+    /** An entry whose rows of the keyspace are only in the store, and a view from after that entry. */
+    public record LargeEntry(ChangeFeed.Entry entry, EngineView view, Watcher watcher) {
+
+        /** False if a compaction has removed some of the rows. */
+        public boolean isComplete() {
+            long[] count = {0};
+            scanKeys((_, _) -> ++count[0] > 0);
+            return count[0] == entry.storedKeyRows();
+        }
+
+        private void scanKeys(RowVisitor visitor) {
+            view.scan(Bucket.KEY, RowKeys.put(entry.revision(), 0), RowKeys.put(entry.revision() + 1, 0), visitor);
+        }
+    }
+
+    /** As the other changes, for one entry that {@link LargeEntry#isComplete is complete}. */
+    public BackupFile largeChange(BackupFile draft, BackupFile previous, LargeEntry large, long lateRevision) throws IOException {
+        return write(draft, large.watcher, file -> {
+            file.begin(previous.name());
+            file.entry(large.entry, lateRevision);
+            large.scanKeys(file.rowsOf(Records.PUT, Bucket.KEY));
         });
     }
 
@@ -193,6 +212,13 @@ public final class FileUpload {
         private void note(String text) {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
             reserve(bytes.length).put(Records.NOTE).putInt(bytes.length).put(bytes);
+        }
+
+        void entry(ChangeFeed.Entry entry, long lateRevision) {
+            entry(entry.index(), entry.revision(), entry.epochMillis(), entry.revision() <= lateRevision ? Records.LATE : 0);
+            for (ChangeFeed.Row row : entry.rows()) {
+                row(row.value().isPresent() ? Records.PUT : Records.DELETE, row.bucket(), row.key(), row.value().orElseGet(() -> new byte[0]));
+            }
         }
 
         void entry(long index, long revision, long epochMillis, int flags) {

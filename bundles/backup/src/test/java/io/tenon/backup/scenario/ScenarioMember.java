@@ -21,6 +21,7 @@ final class ScenarioMember implements BackupMember, ChangeFeed {
     private final LongUnaryOperator wallOf;
     private final long originIndex;
     private long startIndex;
+    private long largeIndex;
     private Runnable beforeRead = () -> { };
 
     /** @param wallOf gives this member's clock at a true time */
@@ -42,6 +43,11 @@ final class ScenarioMember implements BackupMember, ChangeFeed {
         startIndex = log.lastIndex();
     }
 
+    /** The last entry was too large for the buffer, so its row is only in the store. */
+    void markLarge() {
+        largeIndex = log.lastIndex();
+    }
+
     /** Stands for other threads that run between the choice of the next upload and its read of the entries. */
     void beforeNextRead(Runnable others) {
         beforeRead = others;
@@ -52,7 +58,8 @@ final class ScenarioMember implements BackupMember, ChangeFeed {
     }
 
     private Entry entry(long index) {
-        return new Entry(index, 1, index, wallOf.applyAsLong(log.at(index).trueMillis()), List.of(log.at(index).row()));
+        long millis = wallOf.applyAsLong(log.at(index).trueMillis());
+        return index == largeIndex ? new Entry(index, 1, index, millis, List.of(), 1) : new Entry(index, 1, index, millis, List.of(log.at(index).row()));
     }
 
     @Override

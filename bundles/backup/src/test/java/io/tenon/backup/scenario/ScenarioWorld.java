@@ -113,6 +113,7 @@ final class ScenarioWorld {
             case "write" -> write(first, command.number("count", 1));
             case "compact" -> log(first).compact();
             case "overflow" -> processes.get(first).member.overflow();
+            case "large" -> processes.get(first).member.markLarge();
             case "overtake" -> overtake(processes.get(first), processes.get(command.words.get(2)));
             case "hang" -> hang(processes.get(first), command.words.get(2));
             case "run" -> pass(Durations.parse(first).orElseThrow());

@@ -78,7 +78,7 @@ public interface ChangeFeed {
      * @param start             they follow this state
      * @param applied           the last applied entry, which need not have written rows
      * @param oldestEpochMillis when the first of them was applied; 0 if there is none
-     * @param isUrgent          they fill half of the limit, or a compaction waits for their release
+     * @param isUrgent          they fill half of the limit, a compaction waits for their release, or one could remove rows that are only in the store
      */
     record Backlog(NodeIdentity node, Position start, Position applied, long sizeBytes, long oldestEpochMillis, boolean isUrgent) {
     }
@@ -86,10 +86,17 @@ public interface ChangeFeed {
     /**
      * An applied entry. Its arrays must not be changed.
      *
-     * @param revision    of the keyspace after it
-     * @param epochMillis when this member has applied it
+     * @param revision      of the keyspace after it
+     * @param epochMillis   when this member has applied it
+     * @param storedKeyRows 0, or the number of its rows of the keyspace if these are too many for memory. Then {@code rows} has only those of other buckets,
+     *                      and the reader takes the rows of the revision from a view
      */
-    record Entry(long index, long term, long revision, long epochMillis, List<Row> rows) {
+    record Entry(long index, long term, long revision, long epochMillis, List<Row> rows, long storedKeyRows) {
+
+        /** An entry with all its rows. */
+        public Entry(long index, long term, long revision, long epochMillis, List<Row> rows) {
+            this(index, term, revision, epochMillis, rows, 0);
+        }
     }
 
     /** @param value empty if the row was deleted */

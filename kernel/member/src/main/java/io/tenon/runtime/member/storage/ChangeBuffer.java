@@ -57,6 +57,8 @@ public final class ChangeBuffer {
     private volatile Optional<Recorded> start = Optional.empty();
     /** Written after the entry was added. */
     private volatile LogMark applied = LogMark.ZERO;
+    /** The last entry whose rows of the keyspace are only in the store. */
+    private volatile long lastLargeIndex;
     private volatile long releasedRevision;
     private volatile long compactedRevision;
     private volatile long savedCompactedRevision;
@@ -65,8 +67,8 @@ public final class ChangeBuffer {
     private final List<Row> rows = new ArrayList<>();
     private final CRC32C crc = new CRC32C();
     private long rowsBytes;
-    /** Some rows of the entry that is being applied were not recorded. */
-    private boolean lacksRows;
+    /** Of the entry that is being applied. */
+    private long skippedRows;
     private Optional<Row> anchorRow = Optional.empty();
     private long revision;
     private long lastIndex;
@@ -157,24 +159,29 @@ public final class ChangeBuffer {
             return;
         }
         Row row = new Row(bucket, key, Optional.of(value));
-        if (bucket == Bucket.KEY && RowKeys.uncheckedMain(key) != revision) {
-            revision = RowKeys.uncheckedMain(key);
-            anchorRow = Optional.of(row);
+        if (bucket == Bucket.KEY) {
+            noteKeyRow(row);
         } else if (bucket == Bucket.META && Arrays.equals(key, SCHEDULED_COMPACTION)) {
             compactedRevision = ByteBuffer.wrap(value).getLong();
         }
         add(row, key.length + value.length);
     }
 
-    /** The entry has rows that do not fit into memory. It is dropped with all earlier ones, and the reader takes their rows from a view. */
+    /** The entry has rows that do not fit into memory. Its rows of the keyspace are only counted, and the reader takes them from a view. */
     void skip(DerivedRows skipped) {
         if (isOn()) {
-            lacksRows = true;
-            // The first row may be the anchor of its revision.
+            skippedRows += skipped.count();
             skipped.scan((key, value) -> {
-                put(Bucket.KEY, key, value);
+                noteKeyRow(new Row(Bucket.KEY, key, Optional.of(value)));
                 return false;
             });
+        }
+    }
+
+    private void noteKeyRow(Row row) {
+        if (RowKeys.uncheckedMain(row.key()) != revision) {
+            revision = RowKeys.uncheckedMain(row.key());
+            anchorRow = Optional.of(row);
         }
     }
 
@@ -195,10 +202,12 @@ public final class ChangeBuffer {
             return;
         }
         addChecksum(mark.index(), data);
-        if (lacksRows) {
-            dropAllUpTo(mark);
-        } else if (!rows.isEmpty()) {
-            Entry entry = new Entry(mark.index(), mark.term(), revision, wallMillis.getAsLong(), List.copyOf(rows));
+        if (!rows.isEmpty() || skippedRows > 0) {
+            long storedKeyRows = skippedRows > 0 ? leaveKeyRowsInStore() : 0;
+            if (storedKeyRows > 0) {
+                lastLargeIndex = mark.index();
+            }
+            Entry entry = new Entry(mark.index(), mark.term(), revision, wallMillis.getAsLong(), List.copyOf(rows), storedKeyRows);
             entries.put(mark.index(), new Recorded(entry, anchorRow, ENTRY_BYTES + rowsBytes));
             sizeBytes.addAndGet(ENTRY_BYTES + rowsBytes);
             lastIndex = mark.index();
@@ -212,14 +221,14 @@ public final class ChangeBuffer {
         }
     }
 
-    private synchronized void dropAllUpTo(LogMark mark) {
-        start = Optional.of(new Recorded(new Entry(mark.index(), mark.term(), revision, wallMillis.getAsLong(), List.of()), anchorRow, 0));
-        entries.clear();
-        sizeBytes.set(0);
-        lastIndex = mark.index();
-        rows.clear();
-        rowsBytes = 0;
-        lacksRows = false;
+    /** Removes the rows of the keyspace from those of the current entry, and returns their number with the skipped ones. */
+    private long leaveKeyRowsInStore() {
+        int before = rows.size();
+        rows.removeIf(row -> row.bucket() == Bucket.KEY);
+        rowsBytes = rows.stream().mapToLong(row -> ROW_BYTES + row.key().length + row.value().map(value -> value.length).orElse(0)).sum();
+        long count = skippedRows + before - rows.size();
+        skippedRows = 0;
+        return count;
     }
 
     /** The empty entry of a new leader is the same in every cluster, so it gets the checksum before it. */
@@ -303,7 +312,7 @@ public final class ChangeBuffer {
                     : (last == null || last.getKey() < begin.index() ? first : last.getValue()).at(mark.index(), mark.term());
             long bytes = sizeBytes.get();
             return new Backlog(node, begin, end, bytes, oldest == null ? 0 : oldest.getValue().entry.epochMillis(),
-                    bytes > maxBytes / 2 || isBehindCompaction());
+                    bytes > maxBytes / 2 || isBehindCompaction() || lastLargeIndex > begin.index());
         });
     }
 
