@@ -35,7 +35,7 @@ final class StoredResponse {
     StoredResponse(WatchReply reply, StoredEvents events, KeyHistory history, int maxMessageBytes) {
         this.reply = reply;
         this.history = history;
-        limitBytes = maxMessageBytes - WatchResponseWriter.frameSize(reply, Part.FRAGMENT);
+        limitBytes = (long) maxMessageBytes - WatchResponseWriter.frameSize(reply, Part.FRAGMENT);
         unsent = Optional.of(events);
     }
 
