@@ -52,7 +52,7 @@ class AuthMachineTest {
         state.put(User.newBuilder().setName(name).build());
         state.put(User.newBuilder().setName(name).addRoles(name).build());
         state.put(Role.newBuilder().setName(name).addKeyPermission(Permission.newBuilder().setKey(name)).build());
-        assertEquals(41_000, state.heapBytes(), 500);
+        assertEquals(41_000, (double) state.heapBytes(), 500);
         state.removeUser(name);
         state.removeRole(name);
         assertEquals(0, state.heapBytes());

@@ -25,9 +25,9 @@ class LeaseTableTest {
         Attachments attachments = new Attachments();
         ByteString key = ByteString.copyFrom(new byte[10_000]);
         attachments.attach(0, key);
-        assertEquals(10_000, attachments.heapBytes(), 500);
+        assertEquals(10_000, (double) attachments.heapBytes(), 500);
         attachments.detach(key);
-        assertEquals(0, attachments.heapBytes(), 500);
+        assertEquals(0, (double) attachments.heapBytes(), 500);
     }
 
     @Test

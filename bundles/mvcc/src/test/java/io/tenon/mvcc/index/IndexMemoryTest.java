@@ -3,7 +3,6 @@ package io.tenon.mvcc.index;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -76,7 +75,7 @@ class IndexMemoryTest {
             index.put(keys.get(change % 30_000), 2_000_000L + change, 0, new KeyVersion());
         }
         assertEquals(1, (double) (usedBytes() - before) / index.heapBytes(), 0.1, "keys and histories");
-        Reference.reachabilityFence(keys);
+        assertEquals(300_000, keys.size(), "the keys of the test were reachable in both measurements");
     }
 
     @Test
