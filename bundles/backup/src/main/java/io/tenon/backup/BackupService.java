@@ -93,7 +93,7 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
         }
     }
 
-    /** The feed has the rows, so no compaction waits. */
+    /** The feed has the rows of all entries that fit into it, so no compaction waits. */
     @Override
     public CompletionStage<?> compacting(long revision) {
         return CompletableFuture.completedStage(revision);

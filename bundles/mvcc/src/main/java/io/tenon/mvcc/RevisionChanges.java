@@ -1,6 +1,7 @@
 package io.tenon.mvcc;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.spi.state.Change;
 import io.tenon.spi.state.EventPort;
 import java.util.ArrayList;
@@ -12,9 +13,13 @@ import java.util.List;
  * revision from the store. Owned by the apply loop.
  */
 final class RevisionChanges {
-    static final int MAX_LISTED_CHANGES = 4096;
-    /** Of keys and values. A single change may be larger, because its entry is in memory too. */
-    static final int MAX_LISTED_BYTES = 4 << 20;
+    /**
+     * The heap for the list. A compaction can cancel a watcher that reads from the store, so the limit is as large as the heap allows. A single change may be
+     * larger, because its entry is in memory too.
+     */
+    static final int MAX_LISTED_BYTES = Math.clamp(HeapBudget.WATCHERS.bytes() / 4, 4 << 20, 256 << 20);
+    /** The objects of a change, beside its key and its value. */
+    static final int CHANGE_BYTES = 200;
     private static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
 
     /** All changes, or none once they have passed a limit. */
@@ -32,7 +37,7 @@ final class RevisionChanges {
 
     void add(Change change) {
         count++;
-        sizeBytes += change.key().size() + change.kv().size();
+        sizeBytes += (long) CHANGE_BYTES + change.key().size() + change.kv().size();
         if (isListed()) {
             listed.add(change);
             return;
@@ -43,7 +48,7 @@ final class RevisionChanges {
     }
 
     private boolean isListed() {
-        return count == 1 || (count <= MAX_LISTED_CHANGES && sizeBytes <= MAX_LISTED_BYTES);
+        return count == 1 || sizeBytes <= MAX_LISTED_BYTES;
     }
 
     private void include(ByteString key) {

@@ -11,6 +11,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RevisionChangesTest {
+    /** With keys and values of one byte. */
+    private static final int FITTING_CHANGES = RevisionChanges.MAX_LISTED_BYTES / (RevisionChanges.CHANGE_BYTES + 2);
+
     private final RevisionChanges changes = new RevisionChanges();
     private final RecordedEvents events = new RecordedEvents();
 
@@ -20,18 +23,18 @@ class RevisionChangesTest {
 
     @Test
     void changesUpToTheLimitAreListed() {
-        for (int i = 0; i < RevisionChanges.MAX_LISTED_CHANGES; i++) {
-            add("k" + i, 1);
+        for (int i = 0; i < FITTING_CHANGES; i++) {
+            add("k", 1);
         }
         changes.announce(7, events);
-        assertEquals(RevisionChanges.MAX_LISTED_CHANGES, events.revisions().getFirst().changes().size());
+        assertEquals(FITTING_CHANGES, events.revisions().getFirst().changes().size());
     }
 
     @Test
     void moreChangesAreAnnouncedByTheirOuterKeys() {
         add("z", 1);
-        for (int i = 0; i < RevisionChanges.MAX_LISTED_CHANGES; i++) {
-            add("k" + i, 1);
+        for (int i = 0; i < FITTING_CHANGES; i++) {
+            add("k", 1);
         }
         add("a", 1);
         changes.announce(7, events);

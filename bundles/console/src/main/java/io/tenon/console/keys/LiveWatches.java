@@ -59,24 +59,29 @@ public final class LiveWatches {
             long next = request.getStartRevision();
             for (long batch = 0;; batch++) {
                 TimeUnit.MILLISECONDS.sleep(BATCH_MILLIS);
-                List<ByteString> events = buffer.take();
+                Batch taken = buffer.take();
+                List<ByteString> events = taken.events;
                 next = next == 0 ? buffer.firstRevision() : next;
                 if (!admission.holds()) {
                     admission = exchange.caller().admit(Demand.of(request));
                 }
                 if (!events.isEmpty() || batch % BATCHES_A_LINE == 0) {
                     exchange.call().reportEvents(events.size(), events.stream().mapToLong(ByteString::size).sum());
-                    next = send(exchange, events, next);
+                    next = send(exchange, taken, next);
                     stream.writable();
                 }
             }
         }
     }
 
-    /** Sends whole revisions from one on, and returns the revision after them. */
-    private long send(Exchange exchange, List<ByteString> events, long from) throws IOException {
+    /** @param endsInRevision the next batch has more events of the last revision */
+    private record Batch(List<ByteString> events, boolean endsInRevision) {
+    }
+
+    /** Sends the events from a revision on, and returns the first revision that is not sent completely. */
+    private long send(Exchange exchange, Batch batch, long from) throws IOException {
         List<Change> changes = new ArrayList<>();
-        for (ByteString encoded : events) {
+        for (ByteString encoded : batch.events) {
             if (changes.size() == MOST_EVENTS_A_LINE) {
                 // The last revision may continue in the next line.
                 exchange.sendLine(new Line(changes, changes.getLast().revision));
@@ -87,7 +92,7 @@ public final class LiveWatches {
             changes.add(new Change(event.getType(), cut(event.getKv().getKey(), KeyFolders.MOST_KEY_BYTES), event.getKv().getModRevision(), value.size(),
                     cut(recovery.summarize(value).map(ByteString::copyFromUtf8).orElse(value), PREVIEW_BYTES)));
         }
-        long next = changes.isEmpty() ? from : changes.getLast().revision + 1;
+        long next = changes.isEmpty() ? from : changes.getLast().revision + (batch.endsInRevision ? 0 : 1);
         exchange.sendLine(new Line(changes, next));
         return next;
     }
@@ -103,15 +108,17 @@ public final class LiveWatches {
         private List<ByteString> events = new ArrayList<>();
         private long bytes;
         private long firstRevision;
+        private boolean endsInRevision;
         private Optional<Refusal> end = Optional.empty();
 
         @Override
         public synchronized boolean send(WatchReply reply) {
             switch (reply.kind()) {
-                case EVENTS -> reply.events().forEach(event -> {
-                    events.add(event);
-                    bytes += event.size();
-                });
+                case EVENTS -> {
+                    events.addAll(reply.events());
+                    bytes += reply.events().stream().mapToLong(ByteString::size).sum();
+                    endsInRevision = reply.fragment();
+                }
                 case CANCELED, REFUSED -> end(reply.compactRevision() == 0 ? Refusal.unknown(reply.cancelReason()) : Refusals.COMPACTED);
                 case CREATED -> firstRevision = reply.header().getRevision() + 1;
                 case PROGRESS -> { }
@@ -130,11 +137,11 @@ public final class LiveWatches {
         }
 
         /** @throws io.tenon.api.RefusedException the watch has ended, and all its events were taken */
-        synchronized List<ByteString> take() {
+        synchronized Batch take() {
             if (events.isEmpty() && end.isPresent()) {
                 throw end.get().asException();
             }
-            List<ByteString> taken = events;
+            Batch taken = new Batch(events, endsInRevision);
             events = new ArrayList<>();
             bytes = 0;
             return taken;

@@ -167,15 +167,26 @@ public final class ChangeBuffer {
         add(row, key.length + value.length);
     }
 
-    /** The entry has rows that do not fit into memory. Its rows of the keyspace are only counted, and the reader takes them from a view. */
+    /**
+     * Adds rows of the keyspace that are computed on each read. They are copied while this buffer has space, so that no compaction can take them from a backup
+     * that is behind. Beyond that, all key rows of the entry are only counted, and the reader takes them from a view.
+     */
     void skip(DerivedRows skipped) {
-        if (isOn()) {
-            skippedRows += skipped.count();
-            skipped.scan((key, value) -> {
-                noteKeyRow(new Row(Bucket.KEY, key, Optional.of(value)));
-                return false;
-            });
+        if (!isOn()) {
+            return;
         }
+        if (skippedRows == 0 && sizeBytes.get() + ENTRY_BYTES + rowsBytes + skipped.sizeBytes() + (long) ROW_BYTES * skipped.count() <= maxBytes) {
+            skipped.scan((key, value) -> {
+                put(Bucket.KEY, key, value);
+                return true;
+            });
+            return;
+        }
+        skippedRows += skipped.count();
+        skipped.scan((key, value) -> {
+            noteKeyRow(new Row(Bucket.KEY, key, Optional.of(value)));
+            return false;
+        });
     }
 
     private void noteKeyRow(Row row) {
