@@ -230,6 +230,7 @@ class LongAnswerTest {
 
     @Test
     void writesOfOneStepHoldFewRowsTogether() {
+        node.memory.lists().limit(4 << 20);
         node.put("a", "x".repeat(60_000));
         node.put("b", "small");
         TxnRequest.Builder txn = TxnRequest.newBuilder();
@@ -237,7 +238,7 @@ class LongAnswerTest {
         txn.addSuccessBuilder().getRequestRangeBuilder().setKey(MvccNode.bytes("a"));
         InternalRaftRequest large = InternalRaftRequest.newBuilder().setTxn(txn).build();
         txn.getSuccessBuilder(1).getRequestRangeBuilder().setKey(MvccNode.bytes("b"));
-        assertEquals(4, IntStream.range(0, 100).filter(_ -> node.state.applyUnpublished(large, true) instanceof TxnResponse).count());
+        assertEquals((1 << 20) / 60_000, IntStream.range(0, 100).filter(_ -> node.state.applyUnpublished(large, true) instanceof TxnResponse).count());
         assertTrue(node.state.applyUnpublished(InternalRaftRequest.newBuilder().setTxn(txn).build(), true) instanceof TxnResponse);
         node.state.publish();
         assertTrue(node.state.applyUnpublished(large, true) instanceof TxnResponse);

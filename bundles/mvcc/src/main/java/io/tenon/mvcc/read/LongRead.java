@@ -52,6 +52,8 @@ public final class LongRead {
     private int measured;
     /** The rows are not to be held, if the client takes pieces. */
     private boolean prefersPieces;
+    /** This is the answer of a write, which is applied whatever happens to it. */
+    private boolean isOfWrite;
 
     /**
      * The parts that every long read uses.
@@ -77,10 +79,10 @@ public final class LongRead {
         }
     }
 
-    /** Begins the answer of a write without reading yet. A whole answer would wait for its event loop uncounted, so this one is sent in pieces. */
+    /** Begins the answer of a write without reading yet. Few rows are one message, and wait for no share. More are sent in pieces. */
     public static LongRead later(Tools tools, PartialResponse partialResponse, MvccView view) {
         LongRead read = new LongRead(tools, partialResponse, tools.reads.hold(partialResponse.revision(), view));
-        read.prefersPieces = true;
+        read.isOfWrite = true;
         return read;
     }
 
@@ -103,6 +105,9 @@ public final class LongRead {
     public <T> void answer(Reply<T> reply, Supplier<Optional<T>> whole) {
         if (prefersPieces && reply instanceof LongReply<T>) {
             cacheBudget.stop();
+        } else if (isOfWrite && reply instanceof LongReply<T>) {
+            // A whole answer would give its shares back before it waits for its event loop.
+            cacheBudget.takeNoShares();
         }
         // Measuring waits only for workers, and the client must not lose its answer for that.
         listMemory.onReclaim(listMemory::touch);
@@ -178,7 +183,13 @@ public final class LongRead {
 
     private void end(Reply<?> reply, Refusal refusal) {
         close();
-        reply.refuse(refusal);
+        reply.refuse(forClient(refusal));
+    }
+
+    /** The client of a write must not get a refusal after which it repeats the request, such as "too many requests" or "unavailable". */
+    private Refusal forClient(Refusal cause) {
+        return !isOfWrite || cause.equals(Refusals.REQUEST_CANCELED) ? cause
+                : Refusal.of(StatusCode.RESOURCE_EXHAUSTED, "etcdserver: the request was applied, but its answer cannot be sent (" + cause.text() + ")");
     }
 
     /** Releases rows and memory. Thread-safe. Idempotent. */
@@ -297,11 +308,11 @@ public final class LongRead {
                 }, refusal -> {
                     shares.forEach(Share::release);
                     endReading();
-                    taker.failed(refusal);
+                    taker.failed(forClient(refusal));
                 }));
             }, refusal -> {
                 endReading();
-                taker.failed(refusal);
+                taker.failed(forClient(refusal));
             }));
         }
 

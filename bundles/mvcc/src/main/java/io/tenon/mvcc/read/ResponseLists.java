@@ -34,12 +34,16 @@ public final class ResponseLists {
 
     /** Counts the rows that are read at once, for one response or for several. */
     static final class InlineRows {
-        private int leftBytes = LongRead.WHOLE_BYTES;
+        private long leftBytes;
+
+        InlineRows(long maxBytes) {
+            leftBytes = maxBytes;
+        }
     }
 
     /** For a read. */
     public ResponseLists(ListMemory memory) {
-        this(memory, new InlineRows());
+        this(memory, new InlineRows(LongRead.WHOLE_BYTES));
     }
 
     ResponseLists(ListMemory memory, InlineRows shared) {
@@ -104,7 +108,8 @@ public final class ResponseLists {
 
     /** The rows of a transaction are read at once up to the length of one message, however many operations it has. */
     private int maxInlineBytes() {
-        return Math.clamp(Math.max(shared.leftBytes, MIN_INLINE_BYTES - inlineBytes), 0, AnswerMemory.FREE_BYTES);
+        long leftBytes = Math.min(shared.leftBytes, LongRead.WHOLE_BYTES - inlineBytes);
+        return Math.clamp(Math.max(leftBytes, MIN_INLINE_BYTES - inlineBytes), 0, AnswerMemory.FREE_BYTES);
     }
 
     private void add(ResponseRows rows, long atRevision) {

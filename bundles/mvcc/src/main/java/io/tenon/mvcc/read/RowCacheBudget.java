@@ -17,6 +17,7 @@ final class RowCacheBudget {
     private static final int ROW_OVERHEAD_BYTES = 24;
     private final AnswerMemory memory;
     private final List<RowPieces> listings;
+    private long maxBytes;
     private long bytes;
     private long roomBytes = AnswerMemory.FREE_BYTES;
     /** Each as large as all before it. */
@@ -26,6 +27,12 @@ final class RowCacheBudget {
     RowCacheBudget(AnswerMemory memory, List<RowPieces> listings) {
         this.memory = memory;
         this.listings = listings;
+        maxBytes = Math.max(AnswerMemory.FREE_BYTES, memory.limitBytes() / MOST_PART);
+    }
+
+    /** Rows are held only if they are so few that they need no share. */
+    void takeNoShares() {
+        maxBytes = AnswerMemory.FREE_BYTES;
     }
 
     /** True if one more row can be held; if not, those held so far are dropped. */
@@ -39,11 +46,11 @@ final class RowCacheBudget {
 
     /** No answer holds more bytes of rows than this. */
     long maxBytes() {
-        return Math.max(AnswerMemory.FREE_BYTES, memory.limitBytes() / MOST_PART);
+        return maxBytes;
     }
 
     private void extend() {
-        boolean mayGrow = 2 * roomBytes <= memory.limitBytes() / MOST_PART;
+        boolean mayGrow = 2 * roomBytes <= maxBytes;
         Optional<Share> more = mayGrow ? memory.tryTake(roomBytes, this::stop) : Optional.empty();
         if (more.isPresent() && hold(more.get())) {
             roomBytes *= 2;
