@@ -35,7 +35,7 @@ public interface AnswerMemory {
     /** Takes a share ahead of the callers that wait, and up to twice the budget: for the answer of a write, which cannot wait. Empty counts as a refusal. */
     Optional<Share> takeAhead(long bytes, Runnable reclaim);
 
-    /** Takes a share if there is enough memory and no other caller waits. */
+    /** Takes a share if there is enough memory and no other caller waits. A short list may pass those that wait, also in {@link #take}. */
     Optional<Share> tryTake(long bytes, Runnable reclaim);
 
     /**

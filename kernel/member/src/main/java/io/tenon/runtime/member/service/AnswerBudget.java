@@ -18,10 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Grants the memory for answers in the order of the requests. A share that is idle for {@link #LONGEST_REST} is reclaimed as soon as others
- * wait, so a few clients that stop reading cannot block the others.
+ * wait, so a few clients that stop reading cannot block the others. Short lists may pass the queue, so that a long list does not stop ordinary pages.
  *
  * <p>Thread-safe. Callbacks run outside of the lock.
  */
@@ -33,10 +35,16 @@ public final class AnswerBudget implements AnswerMemory {
     static final int MOST_WAITING = 16_384;
     static final Refusal NO_ROOM = Refusal.of(StatusCode.RESOURCE_EXHAUSTED,
             "etcdserver: too many large answers are under way, ask for less at a time or try again later");
+    /** The largest list that may pass the queue. */
+    static final int MAX_PASSING_BYTES = 16 << 10;
+    /** The lists that have passed the queue take at most this fraction of the limit. */
+    private static final int PASSING_PARTS = 16;
     private static final int LOOK_SECONDS = 1;
+    private static final Logger LOG = LoggerFactory.getLogger(AnswerBudget.class);
 
     private final long limitBytes;
     private final long maxShareBytes;
+    private final long maxPassedBytes;
     private final Refusal noRoom;
     private final AnswerBudget lists;
     private final LongSupplier clockNanos;
@@ -50,6 +58,8 @@ public final class AnswerBudget implements AnswerMemory {
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     /** A thread is giving shares to waiting requests. One that releases its share at once must not call the next, because the stack would overflow. */
     private boolean granting;
+    /** The part of {@link #takenBytes} that has passed the queue. No request waits for it, so none can starve. */
+    private long passedBytes;
     private long refusedCount;
 
     private record Waiting(Held share, Reply<Share> taker, long deadlineNanos) {
@@ -61,6 +71,7 @@ public final class AnswerBudget implements AnswerMemory {
         this.clockNanos = clockNanos;
         this.later = later;
         maxShareBytes = Long.MAX_VALUE;
+        maxPassedBytes = 0;
         noRoom = NO_ROOM;
         lists = new AnswerBudget(listBytes, clockNanos, later);
     }
@@ -70,6 +81,7 @@ public final class AnswerBudget implements AnswerMemory {
         this.clockNanos = clockNanos;
         this.later = later;
         maxShareBytes = listBytes;
+        maxPassedBytes = limitBytes / PASSING_PARTS;
         noRoom = Refusals.TOO_MANY_REQUESTS;
         lists = this;
     }
@@ -107,10 +119,16 @@ public final class AnswerBudget implements AnswerMemory {
 
     @Override
     public synchronized Optional<Share> tryTake(long bytes, Runnable reclaim) {
-        if (!waiting.isEmpty() || !fits(bytes)) {
+        if (waiting.isEmpty() && fits(bytes)) {
+            return Optional.of(grant(new Held(bytes, reclaim)));
+        }
+        if (bytes > MAX_PASSING_BYTES || passedBytes + bytes > maxPassedBytes) {
             return Optional.empty();
         }
-        return Optional.of(grant(new Held(bytes, reclaim)));
+        Held share = new Held(bytes, reclaim);
+        share.hasPassed = true;
+        passedBytes += bytes;
+        return Optional.of(grant(share));
     }
 
     @Override
@@ -119,7 +137,7 @@ public final class AnswerBudget implements AnswerMemory {
         synchronized (this) {
             resting = resting(takenBytes + bytes - 2 * limitBytes, clockNanos.getAsLong());
         }
-        resting.forEach(share -> share.reclaim.run());
+        resting.forEach(share -> call(share.reclaim, share));
         synchronized (this) {
             if (takenBytes + bytes > 2 * limitBytes) {
                 refusedCount++;
@@ -148,7 +166,7 @@ public final class AnswerBudget implements AnswerMemory {
     }
 
     private boolean fits(long bytes) {
-        return takenBytes == 0 ? bytes <= maxShareBytes : takenBytes + bytes <= limitBytes && account.admits(takenBytes + bytes);
+        return takenBytes == passedBytes ? bytes <= maxShareBytes : takenBytes + bytes <= limitBytes && account.admits(takenBytes + bytes);
     }
 
     private synchronized Held grant(Held share) {
@@ -173,8 +191,8 @@ public final class AnswerBudget implements AnswerMemory {
                 later.execute(this::look);
             }
         }
-        late.forEach(waiter -> waiter.taker.refuse(noRoom));
-        resting.forEach(share -> share.reclaim.run());
+        late.forEach(waiter -> call(() -> waiter.taker.refuse(noRoom), waiter.share));
+        resting.forEach(share -> call(share.reclaim, share));
         grantWaiting();
     }
 
@@ -195,11 +213,12 @@ public final class AnswerBudget implements AnswerMemory {
     private void giveBack(Held share, long bytes) {
         synchronized (this) {
             long less = share.bytes - bytes;
-            if (less <= 0) {
+            if (less <= 0 || !held.contains(share)) {
                 return;
             }
             share.bytes = bytes;
             takenBytes -= less;
+            passedBytes -= share.hasPassed ? less : 0;
             if (bytes == 0) {
                 held.remove(share);
             }
@@ -215,7 +234,18 @@ public final class AnswerBudget implements AnswerMemory {
             granting = true;
         }
         for (Optional<Waiting> next = grantNext(); next.isPresent(); next = grantNext()) {
-            next.get().taker.accept(next.get().share);
+            Waiting granted = next.get();
+            call(() -> granted.taker.accept(granted.share), granted.share);
+        }
+    }
+
+    /** Runs the callback of another request. Its failure must not reach this thread, which may be applying an entry, or stop the queue. */
+    private static void call(Runnable callback, Held share) {
+        try {
+            callback.run();
+        } catch (RuntimeException | LinkageError | StackOverflowError failure) {
+            LOG.error("an answer failed while it got or lost its memory", failure);
+            share.release();
         }
     }
 
@@ -233,6 +263,7 @@ public final class AnswerBudget implements AnswerMemory {
         private final Runnable reclaim;
         private long bytes;
         private long restsSinceNanos;
+        private boolean hasPassed;
 
         Held(long bytes, Runnable reclaim) {
             if (bytes <= 0) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
+import io.tenon.api.answer.AnswerMemory;
 import io.tenon.api.answer.AnswerMemory.Share;
 import io.tenon.testkit.state.FullHeapPool;
 import io.tenon.testkit.state.RecordedReply;
@@ -113,7 +114,7 @@ class AnswerBudgetTest {
     void waitingListGetsTooManyRequests() {
         assertTrue(budget.lists().tryTake(100, () -> { }).isPresent());
         RecordedReply<Share> list = new RecordedReply<>();
-        budget.lists().take(1, NEVER_ASKED_BACK, list);
+        budget.lists().take(10, NEVER_ASKED_BACK, list);
         pass(AnswerBudget.LONGEST_WAIT);
         assertEquals(Refusals.TOO_MANY_REQUESTS, list.refusal());
         assertEquals(1, budget.lists().refusedCount());
@@ -159,5 +160,43 @@ class AnswerBudgetTest {
         pass(Duration.ofSeconds(1));
         waiting.answer().release();
         first.release();
+    }
+
+    @Test
+    void shortListsPassALongOneAndDoNotStarveIt() {
+        int pageBytes = AnswerBudget.MAX_PASSING_BYTES;
+        AnswerMemory lists = new AnswerBudget(100, 64L * pageBytes, () -> nowNanos, later::add).lists();
+        Share first = lists.tryTake(pageBytes, NEVER_ASKED_BACK).orElseThrow();
+        RecordedReply<Share> large = new RecordedReply<>();
+        lists.take(lists.maxShareBytes(), NEVER_ASKED_BACK, large);
+        assertTrue(lists.tryTake(pageBytes + 1L, NEVER_ASKED_BACK).isEmpty());
+        Share page = lists.tryTake(pageBytes, NEVER_ASKED_BACK).orElseThrow();
+        assertTrue(lists.tryTake(pageBytes, NEVER_ASKED_BACK).isPresent());
+        assertTrue(lists.tryTake(1, NEVER_ASKED_BACK).isEmpty(), "a 16th of the limit has passed");
+        assertFalse(large.done());
+        first.release();
+        assertTrue(large.done());
+        page.release();
+        assertTrue(lists.tryTake(pageBytes, NEVER_ASKED_BACK).isPresent(), "also while the long list is sent");
+    }
+
+    @Test
+    void failingTakerDoesNotStopTheQueue() {
+        Share first = take(100, NEVER_ASKED_BACK).answer();
+        budget.take(100, NEVER_ASKED_BACK, Reply.of(_ -> fail(), _ -> { }));
+        RecordedReply<Share> next = take(100, NEVER_ASKED_BACK);
+        first.release();
+        assertTrue(next.done());
+    }
+
+    @Test
+    void failingReclaimDoesNotReachTheWrite() {
+        assertTrue(budget.takeAhead(200, AnswerBudgetTest::fail).isPresent());
+        pass(AnswerBudget.LONGEST_REST);
+        assertTrue(budget.takeAhead(200, NEVER_ASKED_BACK).isPresent());
+    }
+
+    private static void fail() {
+        throw new IllegalStateException("a bug in a callback");
     }
 }
