@@ -116,15 +116,15 @@ abstract class KeyValueService implements KeyValues {
             return;
         }
         read(new ReadMode(!request.getSerializable(), false), context,
-                new ReservingRead<>(longReads, counts.range((view, memory) -> pages(request, view, memory)), reply,
+                new ReservingRead<>(longReads, counts.range((view, memory) -> pages(request, context, view, memory)), reply,
                         () -> successor.rangePages(request, context, reply)).request());
     }
 
-    private Consumer<Reply<RangePages>> pages(RangeRequest request, MvccView view, ListMemory memory) {
+    private Consumer<Reply<RangePages>> pages(RangeRequest request, CallContext context, MvccView view, ListMemory memory) {
         ResponseHeader header = proposals.header(view.revision());
         RangePages pages = request.getCountOnly()
                 ? new RangePageReader.Count(new RangePages.Page.End(List.of(), header, false, Ranges.read(request, view, memory).count()))
-                : new RangePageReader(longReads, new RangePageReader.Start(request, view, header), memory);
+                : new RangePageReader(longReads, new RangePageReader.Start(request, view, header, context), memory);
         counts.read(1);
         return reply -> reply.accept(pages);
     }

@@ -8,6 +8,7 @@ import com.sun.management.ThreadMXBean;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
+import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.kv.RangePages;
 import io.tenon.api.kv.RangeResult;
 import io.tenon.testkit.state.FakeAnswerMemory;
@@ -162,5 +163,41 @@ class ListMemoryTest {
         txn.addSuccessBuilder().setRequestDeleteRange(DELETE_ALL);
         assertTrue(node.txn(txn.build()).refusal().text().contains("was applied"));
         assertEquals(0, node.range(ALL).answer().count());
+    }
+
+    @Test
+    void pagesOfTheNodeItselfKeepTheirList() {
+        RecordedReply<RangePages> opened = node.ask(reply -> node.mvcc.rangePages(ALL, NodeOwner.READER, reply));
+        try (RangePages pages = opened.answer()) {
+            lists.reclaim();
+            assertTrue(node.ask(pages::next).answer() instanceof RangePages.Page.Part);
+        }
+    }
+
+    @Test
+    void pageThatWaitsForMemoryKeepsItsList() {
+        RangePages pages = pages().answer();
+        node.memory.pause();
+        RecordedReply<RangePages.Page> waiting = node.ask(pages::next);
+        lists.reclaim();
+        node.memory.resume();
+        node.workers.runAll();
+        assertTrue(waiting.answer() instanceof RangePages.Page.Part);
+        lists.reclaim();
+        assertEquals(StatusCode.RESOURCE_EXHAUSTED, node.ask(pages::next).refusal().code());
+    }
+
+    @Test
+    void shareDoesNotDoubleIntoTheMemoryOfWrites() {
+        for (int ranges = 3; ranges <= 6; ranges++) {
+            TxnRequest txn = txnOf(ALL.toBuilder().setLimit(5_000).build(), ranges).build();
+            lists.limitReads(Long.MAX_VALUE);
+            assertEquals(ranges, node.txn(txn).answer().getResponsesCount());
+            long neededBytes = lists.takePeakBytes();
+            lists.limitReads(1);
+            assertEquals(ranges, node.txn(txn).answer().getResponsesCount());
+            long takenBytes = lists.takePeakBytes();
+            assertTrue(takenBytes <= neededBytes + neededBytes / 8, takenBytes + " bytes were taken for " + neededBytes);
+        }
     }
 }

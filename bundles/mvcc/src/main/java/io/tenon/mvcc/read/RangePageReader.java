@@ -2,9 +2,10 @@ package io.tenon.mvcc.read;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.tenon.api.Refusal;
+import io.tenon.api.CallContext;
 import io.tenon.api.Reply;
 import io.tenon.api.answer.AnswerMemory.Share;
+import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.kv.RangePages;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
@@ -28,12 +29,14 @@ public final class RangePageReader implements RangePages {
     private final Projection projection;
     private final ResponseHeader header;
     private final ViewPin viewPin;
+    /** A page waits for memory or a worker, which is not the caller's fault. */
+    private volatile boolean reading;
     private int given;
     private int rows = FIRST_ROWS;
     /** For the page that was given last. */
     private Optional<Share> share = Optional.empty();
 
-    /** Collects the list of rows. The memory for it stays reserved until the reader is closed, or is idle while other answers wait. */
+    /** Collects the list of rows. The memory for it stays reserved until the reader is closed, or its client is idle while others wait. */
     public RangePageReader(LongRead.Tools tools, Start start, ListMemory listMemory) {
         long at = start.view.readRevision(start.request.getRevision());
         RangeSelection found = Ranges.select(start.request, start.view, at, listMemory);
@@ -45,11 +48,22 @@ public final class RangePageReader implements RangePages {
         projection = Ranges.shape(start.request);
         header = start.header;
         viewPin = tools.reads().hold(at, start.view);
-        listMemory.onReclaim(this::close);
+        listMemory.onReclaim(start.caller.equals(NodeOwner.READER) ? listMemory::touch : this::closeIfIdle);
     }
 
-    /** @param header of the last page */
-    public record Start(RangeRequest request, MvccView view, ResponseHeader header) {
+    /**
+     * @param header of the last page
+     * @param caller a task of the node itself keeps its list, however long it works between two pages
+     */
+    public record Start(RangeRequest request, MvccView view, ResponseHeader header, CallContext caller) {
+    }
+
+    private void closeIfIdle() {
+        if (reading) {
+            listMemory.touch();
+        } else {
+            close();
+        }
     }
 
     @Override
@@ -64,20 +78,23 @@ public final class RangePageReader implements RangePages {
             reply.accept(page(held.get(), List.of()));
             return;
         }
-        listMemory.touch();
-        tools.memory().take(2 * PAGE_BYTES, this::free, new Reply<>() {
-            @Override
-            public void accept(Share granted) {
-                hold(granted);
-                tools.reads().readOn(viewPin, RangePageReader.this::read,
-                        reply.step(reply::accept, refusal -> reply.refuse(selection.isEmpty() ? LongRead.NOT_TAKEN : refusal)));
-            }
-
-            @Override
-            public void refuse(Refusal refusal) {
-                reply.refuse(refusal);
-            }
+        reading = true;
+        Reply<Page> pending = reply.step(page -> {
+            endReading();
+            reply.accept(page);
+        }, refusal -> {
+            endReading();
+            reply.refuse(selection.isEmpty() ? LongRead.NOT_TAKEN : refusal);
         });
+        tools.memory().take(2 * PAGE_BYTES, this::free, pending.<Share>step(granted -> {
+            hold(granted);
+            tools.reads().readOn(viewPin, this::read, pending);
+        }));
+    }
+
+    private void endReading() {
+        listMemory.touch();
+        reading = false;
     }
 
     private synchronized void hold(Share granted) {

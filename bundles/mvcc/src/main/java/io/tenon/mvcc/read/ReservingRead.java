@@ -60,11 +60,14 @@ public final class ReservingRead<T> implements Reply<Consumer<Reply<T>>> {
         }
     }
 
-    /** The range may grow meanwhile, and a transaction may have more ranges. So the share has a margin, and doubles with each attempt. */
+    /**
+     * The range may grow meanwhile, and a transaction may have more ranges. So the share has a margin of an eighth, and doubles with each attempt. It doubles
+     * only within the limit of reads, because the memory beyond that is for writes.
+     */
     private void awaitMemory() {
         AnswerMemory budget = tools.memory().lists();
         long neededBytes = memory.usedBytes();
-        long wantedBytes = Math.max(neededBytes + neededBytes / 8, 2 * awaitedBytes);
+        long wantedBytes = Math.max(neededBytes + neededBytes / 8, Math.min(2 * awaitedBytes, budget.limitBytes()));
         awaitedBytes = Math.max(neededBytes, Math.min(wantedBytes, budget.maxShareBytes()));
         memory.release();
         budget.take(awaitedBytes, memory::reclaim, reply.<Share>step(share -> {

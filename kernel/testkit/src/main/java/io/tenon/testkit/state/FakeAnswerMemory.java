@@ -13,7 +13,9 @@ public final class FakeAnswerMemory implements AnswerMemory {
     private final List<Taken> shares = new ArrayList<>();
     private final List<Runnable> waiting = new ArrayList<>();
     private long limitBytes;
+    private long readLimitBytes = Long.MAX_VALUE;
     private long takenBytes;
+    private long peakBytes;
     private long refusedCount;
     private boolean paused;
 
@@ -65,9 +67,21 @@ public final class FakeAnswerMemory implements AnswerMemory {
         limitBytes = bytes;
     }
 
+    /** Beyond this size, only a caller that waits or goes ahead gets a share. */
+    public void limitReads(long bytes) {
+        readLimitBytes = bytes;
+    }
+
+    /** The most that was taken at once since the last call. */
+    public long takePeakBytes() {
+        long bytes = peakBytes;
+        peakBytes = takenBytes;
+        return bytes;
+    }
+
     @Override
     public long limitBytes() {
-        return limitBytes;
+        return Math.min(limitBytes, readLimitBytes);
     }
 
     @Override
@@ -77,7 +91,7 @@ public final class FakeAnswerMemory implements AnswerMemory {
 
     @Override
     public Optional<Share> tryTake(long bytes, Runnable reclaim) {
-        return paused || takenBytes + bytes > limitBytes ? Optional.empty() : Optional.of(new Taken(bytes, reclaim));
+        return paused || takenBytes + bytes > limitBytes() ? Optional.empty() : Optional.of(new Taken(bytes, reclaim));
     }
 
     @Override
@@ -107,6 +121,7 @@ public final class FakeAnswerMemory implements AnswerMemory {
             this.reclaim = reclaim;
             shares.add(this);
             takenBytes += bytes;
+            peakBytes = Math.max(peakBytes, takenBytes);
         }
 
         @Override
