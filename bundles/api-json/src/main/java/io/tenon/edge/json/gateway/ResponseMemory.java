@@ -60,9 +60,11 @@ final class ResponseMemory {
             this.cutOff = cutOff;
         }
 
-        /** False if there is no memory for the message. */
+        /** False if there is no memory for the message. The only message does not depend on the heap's pool, so that none is impossible. */
         boolean take(int bytes) {
-            if (!fits(usedBytes.addAndGet(bytes)) && !ResponseMemory.this.cutOff(bytes)) {
+            long allBytes = usedBytes.addAndGet(bytes);
+            boolean fitsAlone = allBytes == bytes && bytes <= maxBytes;
+            if (!fitsAlone && !fits(allBytes) && !ResponseMemory.this.cutOff(bytes)) {
                 usedBytes.addAndGet(-bytes);
                 return false;
             }

@@ -75,4 +75,15 @@ class ResponseMemoryTest {
         assertTrue(share.take(1));
         share.close();
     }
+
+    @Test
+    void onlyMessageIsAcceptedWhileOthersFillTheHeap() {
+        try (FullHeapPool pool = new FullHeapPool()) {
+            int maxBytes = Math.toIntExact(2 * pool.minBytes());
+            ResponseMemory.Share share = new ResponseMemory(maxBytes, nowNanos::get).share(() -> { });
+            assertFalse(share.take(maxBytes + 1));
+            assertTrue(share.take(maxBytes));
+            share.close();
+        }
+    }
 }
