@@ -1,15 +1,20 @@
 package io.tenon.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
+import io.tenon.api.Refusals;
+import io.tenon.api.RefusedException;
+import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.api.watch.StoreReadingSink;
 import io.tenon.api.watch.StoredEvents;
 import io.tenon.api.watch.WatchReply;
 import io.tenon.api.watch.WatchSink;
 import io.tenon.watch.FakeKeyspace.Op;
+import io.tenon.wire.etcdserverpb.WatchCreateRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -174,5 +179,14 @@ class LargeRevisionTest {
         world.engine().writable(stream);
         world.settle();
         assertEquals(2, count(sink.take()));
+    }
+
+    @Test
+    void revisionThatReadersDoNotSeeIsNotCompacted() {
+        WatchCreateRequest selection = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(key(0))).build();
+        StoredEvents.Reader reader = new StoredEvents(selection, Place.of(world.keyspace.revision() + 1), 1).read(world.keyspace);
+        assertEquals(Refusals.FUTURE_REVISION, assertThrows(RefusedException.class, reader::next).refusal());
+        deleteAll();
+        assertTrue(reader.next().size() > 0);
     }
 }

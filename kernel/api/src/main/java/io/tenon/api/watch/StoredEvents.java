@@ -66,7 +66,8 @@ public record StoredEvents(WatchCreateRequest selection, Place from, long count)
         /**
          * May block on the disk: never call it from a loop.
          *
-         * @throws io.tenon.api.RefusedException {@link Refusals#COMPACTED} if a compaction has removed the event
+         * @throws io.tenon.api.RefusedException {@link Refusals#COMPACTED} if a compaction has removed the event, and {@link Refusals#FUTURE_REVISION}
+         *                                       if readers do not see its revision yet
          */
         @Override
         public ByteString next() {
@@ -85,7 +86,7 @@ public record StoredEvents(WatchCreateRequest selection, Place from, long count)
         private Change nextChange() {
             if (!changes.hasNext()) {
                 if (!runs.hasNext()) {
-                    runs = history.read(new Place(revision, sub), 1, PAGE_BYTES).revisions().stream().filter(run -> run.revision() == revision).iterator();
+                    runs = readPage().revisions().stream().filter(run -> run.revision() == revision).iterator();
                 }
                 if (!runs.hasNext()) {
                     // Of a key that a transaction has changed twice, a compaction at this very revision keeps only the last change.
@@ -97,6 +98,15 @@ public record StoredEvents(WatchCreateRequest selection, Place from, long count)
             }
             sub++;
             return changes.next();
+        }
+
+        private KeyHistory.Page readPage() {
+            KeyHistory.Page page = history.read(new Place(revision, sub), 1, PAGE_BYTES);
+            if (page.current() < revision) {
+                // The revision was announced, but the keyspace is being replaced.
+                throw Refusals.FUTURE_REVISION.asException();
+            }
+            return page;
         }
 
         /** The events that {@link #next} has not returned yet. */
