@@ -1,6 +1,7 @@
 package io.tenon.offline.rescue;
 
 import io.tenon.mvcc.read.StoredKeyValue;
+import io.tenon.runtime.member.storage.SplitCommit;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.RowKeys;
@@ -53,7 +54,7 @@ final class StoreFindings {
     }
 
     void row(Bucket bucket, byte[] key, byte[] value) throws IOException {
-        if (bucket == Bucket.TENON) {
+        if (bucket == Bucket.TENON || (bucket == Bucket.KEY && SplitCommit.isGuard(key, value))) {
             return;
         }
         if (bucket == Bucket.TENON_V2) {

@@ -84,6 +84,16 @@ class DamagedStoreTest {
     }
 
     @Test
+    void guardOfAnInterruptedCommitIsNoLoss(@TempDir Path folder) throws IOException {
+        TestSnapshots.withInterruptedCommit(folder);
+        StoreFindings findings = new StoreFindings((_, _, _) -> { });
+        try (EngineSession store = new MemoryEngine().open(folder.resolve("store"), Engines.OPTIONS)) {
+            new DamagedStore.Engine("store", store).read(findings);
+        }
+        assertEquals(List.of(), findings.losses());
+    }
+
+    @Test
     void rowsOfAnInterruptedCommitAreLeftOut(@TempDir Path folder) throws IOException {
         TestSnapshots.withInterruptedCommit(folder);
         Path database = folder.resolve("rescued.db");

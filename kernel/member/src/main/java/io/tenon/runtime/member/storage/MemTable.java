@@ -92,6 +92,11 @@ final class MemTable implements SealedBatch {
         return new Slice(keys, values, count);
     }
 
+    /** The key of the last new row of the keyspace. */
+    byte[] lastKey() {
+        return lastKey;
+    }
+
     List<Operation> others() {
         return others;
     }

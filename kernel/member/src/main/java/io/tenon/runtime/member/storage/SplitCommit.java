@@ -20,11 +20,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The first commits have only new rows of the keyspace, keep the store's place in the log, and write a marker that names the first of these rows. The last
  * commit has all other changes and the new place, and removes the marker. So a store with the marker is the state at its place, plus rows at the end of the
- * keyspace. {@link #rollBack} removes those, and the log brings them again. Format: {@code docs/formats/data-directory.md}.
+ * keyspace. {@link #rollBack} removes those, and the log brings them again.
+ *
+ * <p>etcd and release 0.4.0 do not know the marker, and would take these rows for state. So a guard comes and goes with the marker: a row of the keyspace
+ * that nobody can parse, which makes them refuse the store. Format: {@code docs/formats/data-directory.md}.
  */
 public final class SplitCommit {
     private static final Logger LOG = LoggerFactory.getLogger(SplitCommit.class);
     private static final byte[] MARKER = "tenonSplitCommit".getBytes(StandardCharsets.US_ASCII);
+    /** No message of protobuf begins with this byte: it has the field number 0 and the wire type 7. */
+    private static final byte[] GUARD_VALUE = {7};
     private static final byte[] NO_BOUND = {};
 
     private SplitCommit() {
@@ -43,14 +48,26 @@ public final class SplitCommit {
     static void save(MemTable batch, LogMark saved, long maxPieceBytes, Target target) throws EngineException {
         // After a replacement of the engine's bundle, the batch at the store's own place is saved again. Its rows must not come under a marker.
         if (saved.index() < batch.mark().index()) {
-            saveKeyspace(batch.slice(), saved, maxPieceBytes, target);
+            saveKeyspace(batch, saved, maxPieceBytes, target);
         }
         MemTable last = batch.withoutNewRows();
+        last.delete(Bucket.KEY, guardKey(batch));
         last.delete(Bucket.META, MARKER);
         target.commit(last, batch.mark());
     }
 
-    private static void saveKeyspace(MemTable.Slice rows, LogMark saved, long maxPieceBytes, Target target) throws EngineException {
+    /** A batch has whole revisions, so no row ever has this key. It follows the batch's rows, so a rollback removes the guard last. */
+    private static byte[] guardKey(MemTable batch) {
+        return RowKeys.put(RowKeys.main(batch.lastKey()), RowKeys.sub(batch.lastKey()) + 1);
+    }
+
+    /** True if this row of the keyspace is no change of a key, but the guard of an interrupted commit. */
+    public static boolean isGuard(byte[] key, byte[] value) {
+        return key.length == RowKeys.PUT_BYTES && Arrays.equals(value, GUARD_VALUE);
+    }
+
+    private static void saveKeyspace(MemTable batch, LogMark saved, long maxPieceBytes, Target target) throws EngineException {
+        MemTable.Slice rows = batch.slice();
         byte[] firstKey = rows.keys()[0];
         byte[] marker = ByteBuffer.allocate(Long.BYTES + firstKey.length).putLong(saved.index()).put(firstKey).array();
         byte[][] next = {firstKey};
@@ -61,14 +78,15 @@ public final class SplitCommit {
                 next[0] = Arrays.copyOf(key, key.length + 1);
                 return piece.operations() < ImportBatch.MOST_ROWS && piece.sizeBytes() < maxPieceBytes;
             });
+            piece.add(Bucket.KEY, guardKey(batch), GUARD_VALUE);
             piece.add(Bucket.META, MARKER, marker);
             target.commit(piece, saved);
         }
     }
 
     /**
-     * Removes the rows of a batch whose last commit a crash has prevented. Writes nothing to any other store. Called before the rows of a newly opened store
-     * are read; blocks on the disk. After a crash in this method, the next call continues.
+     * Removes the rows of a batch whose last commit the end of the process has prevented. Writes nothing to any other store. Called before the rows of a newly
+     * opened store are used; blocks on the disk. After a crash in this method, the next call continues.
      *
      * @param appliedIndex the store's place in the log
      */
@@ -84,19 +102,31 @@ public final class SplitCommit {
         if (!RowKeys.isWellFormed(firstKey)) {
             throw new EngineCorruptException("meta/tenonSplitCommit names no revision: " + MemTable.hex(marker.get()));
         }
-        if (ByteBuffer.wrap(marker.get()).getLong() == appliedIndex) {
+        if (ByteBuffer.wrap(marker.get()).getLong() == appliedIndex || hasGuard(firstKey, session)) {
             long rows = removeFrom(firstKey, session);
             LOG.info("removed the rows of an interrupted commit, which the log has too applied-index={} from-revision={} rows={}", appliedIndex,
                     RowKeys.main(firstKey), rows);
         } else {
             // Later rows follow those of the interrupted commit, so none may be removed.
-            LOG.warn("a crash interrupted a large deletion, and etcd or an older release has continued this store, so its revisions may differ from those of "
+            LOG.warn("a large deletion was interrupted, and another program has continued this store, so its revisions may differ from those of "
                     + "other members; compare them with \"etcdctl endpoint hashkv --cluster\" from-revision={}", RowKeys.main(firstKey));
         }
         ImportBatch last = new ImportBatch();
         last.change(Bucket.META, MARKER, Optional.empty());
         session.commit(last, session.applied());
         session.flush();
+    }
+
+    /** No program continues a store with the guard, but a restore by etcdutl gives it another place in the log. */
+    private static boolean hasGuard(byte[] firstKey, EngineSession session) {
+        boolean[] found = {false};
+        try (EngineView view = session.view()) {
+            view.scan(Bucket.KEY, firstKey, NO_BOUND, (key, value) -> {
+                found[0] = isGuard(key, value);
+                return !found[0];
+            });
+        }
+        return found[0];
     }
 
     private static long removeFrom(byte[] firstKey, EngineSession session) throws EngineException {

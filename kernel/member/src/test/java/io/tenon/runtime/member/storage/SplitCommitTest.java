@@ -3,9 +3,12 @@ package io.tenon.runtime.member.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.protobuf.Empty;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineException;
+import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.RowKeys;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +18,7 @@ import org.junit.jupiter.api.Test;
 class SplitCommitTest {
     private static final LogMark BEFORE = new LogMark(1, 5);
     private static final LogMark AFTER = new LogMark(1, 7);
+    private static final byte[] GUARD_KEY = RowKeys.put(4, 9);
     private static final long PIECE_BYTES = 4 * NumberedRows.ROW_BYTES;
 
     private final FakeEngineSession session = new FakeEngineSession();
@@ -56,7 +60,7 @@ class SplitCommitTest {
     void onlyTheLastCommitAdvancesTheMark() throws EngineException {
         SplitCommit.save(batch, BEFORE, PIECE_BYTES, session::commit);
         assertEquals(List.of(BEFORE, BEFORE, BEFORE, BEFORE, AFTER), session.marks);
-        assertEquals(List.of(2, 5, 5, 3, 3), session.batches);
+        assertEquals(List.of(2, 6, 6, 4, 4), session.batches);
         assertEquals(rowsAfter(), session.rows());
     }
 
@@ -70,6 +74,24 @@ class SplitCommitTest {
     }
 
     @Test
+    void partialStoreHasARowThatCannotBeParsed() {
+        for (int commits = 1; commits <= 3; commits++) {
+            crashAfter(commits);
+            try (EngineView view = session.view()) {
+                byte[] guard = view.get(Bucket.KEY, GUARD_KEY).orElseThrow();
+                assertThrows(InvalidProtocolBufferException.class, () -> Empty.parseFrom(guard));
+            }
+        }
+    }
+
+    @Test
+    void guardedStoreIsRolledBackAtAnyPlaceInTheLog() throws EngineException {
+        crashAfter(2);
+        SplitCommit.rollBack(session, 1);
+        assertEquals(rowsBefore, session.rows());
+    }
+
+    @Test
     void storeWithoutMarkerIsNotWritten() throws EngineException {
         SplitCommit.rollBack(session, BEFORE.index());
         assertEquals(List.of(BEFORE), session.marks);
@@ -78,6 +100,7 @@ class SplitCommitTest {
     @Test
     void storeThatAnotherProgramContinuedKeepsItsRows() throws EngineException {
         crashAfter(1);
+        batch.delete(Bucket.KEY, GUARD_KEY);
         session.commit(batch, AFTER);
         SplitCommit.rollBack(session, AFTER.index());
         assertEquals(rowsAfter(), session.rows());
