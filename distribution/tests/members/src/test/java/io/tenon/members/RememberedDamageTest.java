@@ -10,13 +10,21 @@ import io.tenon.api.maintenance.StoreChecks;
 import io.tenon.api.swap.SwapPlan;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.storage.CheckRecord;
+import io.tenon.runtime.member.storage.ImportBatch;
+import io.tenon.runtime.member.storage.SplitCommit;
 import io.tenon.runtime.member.storage.StorageCoordinator;
 import io.tenon.runtime.member.swap.SwapRunner;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
+import io.tenon.spi.storage.EngineOptions;
+import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.storage.memory.MemoryEngine;
 import io.tenon.storage.mvstore.MvStoreEngine;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,6 +84,29 @@ class RememberedDamageTest {
         damaged.restart();
         assertFalse(Files.exists(damaged.damageFile()));
         damaged.put("after", "the repair");
+    }
+
+    @Test
+    void refusedStartDoesNotRollBackAnInterruptedCommit() throws Exception {
+        damage(0);
+        verifyOnDemand();
+        damaged.member().stop();
+        damaged.cluster.kill("a");
+        byte[] marker = SplitCommit.MARKER_NAME.getBytes(StandardCharsets.US_ASCII);
+        try (EngineSession store = openStore()) {
+            ImportBatch rows = new ImportBatch();
+            rows.add(Bucket.META, marker, ByteBuffer.allocate(Long.BYTES + RowKeys.PUT_BYTES).putLong(store.applied().index()).put(RowKeys.first(99)).array());
+            store.commit(rows, store.applied());
+            store.flush();
+        }
+        assertStartRefused();
+        try (EngineSession store = openStore(); EngineView view = store.view()) {
+            assertTrue(view.get(Bucket.META, marker).isPresent());
+        }
+    }
+
+    private EngineSession openStore() throws IOException {
+        return new MvStoreEngine().open(damaged.damageFile().resolveSibling("1-mvstore"), new EngineOptions(1L << 20, true));
     }
 
     /** Snapshots, backups and hashes read such a view. */

@@ -141,8 +141,8 @@ public final class Node {
         EngineOpener.CheckedStore store;
         // The log is repaired only when the store agrees with it: a refused start leaves every record for a rescue.
         try (InspectedLog inspected = inspectLog(from)) {
-            store = engines.openFor(inspected, from.engine());
-            engines.requireUndamaged(store.session(), new DamageRecorder(environment.engines(), environment.wallMillis(), environment.onFailure()));
+            DamageRecorder damage = new DamageRecorder(environment.engines(), environment.wallMillis(), environment.onFailure());
+            store = engines.openFor(inspected, from.engine(), Optional.of(damage));
             log = inspected.open();
         }
         EngineSession session = store.session();

@@ -46,7 +46,7 @@ public final class OfflineStore implements AutoCloseable {
         databaseFiles.form(Optional.of(form));
         EngineOpener folder = new EngineOpener(config, new LocalEngineDirectory(data), databaseFiles);
         boolean imports = folder.generations().directory().manifest().isEmpty();
-        EngineSession session = folder.openFor(log, engine).session();
+        EngineSession session = folder.openFor(log, engine, Optional.empty()).session();
         if (imports && !engine.keepsEtcdDatabase() && databaseFiles.inherited(0).isEmpty()) {
             // An import has moved etcd's database aside, and an init container looks for the placeholder before the first start.
             folder.generations().inUse(engine, session);

@@ -79,8 +79,12 @@ public final class EngineOpener {
     public record CheckedStore(EngineSession session, HardState hardState, LogFingerprint fingerprint) {
     }
 
-    /** Opens the store for a log whose end is not repaired yet, and checks the two against each other. After a refusal the store is closed. */
-    public CheckedStore openFor(InspectedLog log, StorageEngine engine) throws IOException, StartRefusedException {
+    /**
+     * Opens the store for a log whose end is not repaired yet, and checks the two against each other. After a refusal the store is closed.
+     *
+     * @param damage of a member that is to serve
+     */
+    public CheckedStore openFor(InspectedLog log, StorageEngine engine, Optional<DamageRecorder> damage) throws IOException, StartRefusedException {
         if (!engine.id().equals(config.storage().engine())) {
             // As after a swap: nothing is wrong.
             LOG.info("the data directory keeps its storage engine engine={} of-new-directories={}", engine.id(), config.storage().engine());
@@ -96,7 +100,7 @@ public final class EngineOpener {
         }
         EngineSession session = finishInstallation(log.recovery().snapshot(), engine, open(engine));
         try {
-            return checked(log, engine, session);
+            return checked(log, engine, session, damage);
         } catch (IOException | StartRefusedException | RuntimeException refused) {
             try (session) {
                 throw refused;
@@ -104,17 +108,12 @@ public final class EngineOpener {
         }
     }
 
-    /** A member that has reported damage neither serves nor votes while the damage is there. After a refusal the store is closed. */
-    public void requireUndamaged(EngineSession session, DamageRecorder damage) throws IOException, StartRefusedException {
+    /** A member that has reported damage neither serves nor votes while the damage is there. */
+    private void requireUndamaged(EngineSession session, DamageRecorder damage) throws IOException, StartRefusedException {
         try {
             damage.checkRecorded(session);
-        } catch (IOException | RuntimeException failure) {
-            try (session) {
-                if (failure instanceof EngineCorruptException remains) {
-                    throw stillDamaged(remains);
-                }
-                throw failure;
-            }
+        } catch (EngineCorruptException remains) {
+            throw stillDamaged(remains);
         }
     }
 
@@ -150,7 +149,8 @@ public final class EngineOpener {
         }
     }
 
-    private CheckedStore checked(InspectedLog log, StorageEngine engine, EngineSession session) throws IOException, StartRefusedException {
+    private CheckedStore checked(InspectedLog log, StorageEngine engine, EngineSession session, Optional<DamageRecorder> damage)
+            throws IOException, StartRefusedException {
         log.requireSnapshotFile(session);
         long snapshotIndex = log.recovery().snapshot().index();
         Optional<Path> database = databaseFiles.inherited(snapshotIndex);
@@ -160,12 +160,18 @@ public final class EngineOpener {
             databaseFiles.setInheritedAside(snapshotIndex);
         }
         check.requireContinued(log, session);
-        SplitCommit.rollBack(session, session.applied().index());
         if (session.applied().index() == 0) {
             check.requireCompleteLog(log);
-            check.requireNoRows(session);
         }
         HardState state = RecoveryCheck.check(log.recovery(), session.applied(), engine.id());
+        if (damage.isPresent()) {
+            requireUndamaged(session, damage.get());
+        }
+        // After the checks, because a rescue needs a refused store as it is.
+        SplitCommit.rollBack(session, session.applied().index());
+        if (session.applied().index() == 0) {
+            check.requireNoRows(session);
+        }
         Optional<LogFingerprint> recorded = directory.fingerprint();
         LogFingerprint fingerprint = recorded.orElse(LogFingerprint.of(log.identity()));
         if (recorded.isEmpty()) {

@@ -26,8 +26,13 @@ import org.slf4j.LoggerFactory;
  * that nobody can parse, which makes them refuse the store. Format: {@code docs/formats/data-directory.md}.
  */
 public final class SplitCommit {
+    /** The key of the marker in the bucket {@code meta}. */
+    public static final String MARKER_NAME = "tenonSplitCommit";
+    /** For {@link #rollBack}: the store's place in the log cannot be read, and is taken to be that of the marker. */
+    public static final long UNKNOWN_INDEX = -1;
+
     private static final Logger LOG = LoggerFactory.getLogger(SplitCommit.class);
-    private static final byte[] MARKER = "tenonSplitCommit".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] MARKER = MARKER_NAME.getBytes(StandardCharsets.US_ASCII);
     /** No message of protobuf begins with this byte: it has the field number 0 and the wire type 7. */
     private static final byte[] GUARD_VALUE = {7};
     private static final byte[] NO_BOUND = {};
@@ -100,11 +105,12 @@ public final class SplitCommit {
         }
         byte[] firstKey = Arrays.copyOfRange(marker.get(), Math.min(Long.BYTES, marker.get().length), marker.get().length);
         if (!RowKeys.isWellFormed(firstKey)) {
-            throw new EngineCorruptException("meta/tenonSplitCommit names no revision: " + MemTable.hex(marker.get()));
+            throw new EngineCorruptException("meta/" + MARKER_NAME + " names no revision: " + MemTable.hex(marker.get()));
         }
-        if (ByteBuffer.wrap(marker.get()).getLong() == appliedIndex || hasGuard(firstKey, session)) {
+        long markedIndex = ByteBuffer.wrap(marker.get()).getLong();
+        if (appliedIndex == markedIndex || appliedIndex == UNKNOWN_INDEX || hasGuard(firstKey, session)) {
             long rows = removeFrom(firstKey, session);
-            LOG.info("removed the rows of an interrupted commit, which the log has too applied-index={} from-revision={} rows={}", appliedIndex,
+            LOG.info("removed the rows of an interrupted commit, which the log has too applied-index={} from-revision={} rows={}", markedIndex,
                     RowKeys.main(firstKey), rows);
         } else {
             // Later rows follow those of the interrupted commit, so none may be removed.
