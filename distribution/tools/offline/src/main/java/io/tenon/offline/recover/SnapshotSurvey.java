@@ -8,7 +8,13 @@ import io.tenon.offline.recover.Source.State;
 import io.tenon.offline.recover.Source.Status;
 import io.tenon.offline.rescue.RescuedMember.Integrity;
 import io.tenon.offline.snapshot.SnapshotFile;
+import io.tenon.offline.store.Engines;
+import io.tenon.runtime.member.storage.SplitCommit;
 import io.tenon.spi.command.BackupReader.Limit;
+import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.EngineCorruptException;
+import io.tenon.spi.storage.EngineSession;
+import io.tenon.storage.bolt.BoltEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,8 +43,8 @@ final class SnapshotSurvey {
     private final List<Source> failed = new ArrayList<>();
     private final List<Newest> newest = new ArrayList<>();
 
-    /** An intact file, and the earlier ones that it makes needless. */
-    private record Newest(State state, boolean isWithinLimit, boolean isHashed, List<Path> earlier) {
+    /** An intact file, and the earlier ones that it makes needless. The state may be that of a copy. */
+    private record Newest(SnapshotFile snapshot, State state, boolean isWithinLimit, List<Path> earlier) {
 
         boolean follows(Contents other) {
             Contents own = state.contents();
@@ -87,7 +93,8 @@ final class SnapshotSurvey {
         }
         Reach reach = Reach.UNKNOWN;
         try {
-            Contents contents = Contents.of(file);
+            Path whole = withWholeRevisions(snapshot);
+            Contents contents = Contents.of(whole);
             Instant time = timeOf(file);
             if (contents.revision() > 0 && contents.revision() <= MAX_UNCHECKED_REVISION) {
                 reach = new Reach(OptionalLong.empty(), contents.revision(), 0, Optional.of(time));
@@ -100,15 +107,32 @@ final class SnapshotSurvey {
             }
             workspace.step("checking " + file);
             snapshot.check(workspace.progress());
-            try (BoltFile database = BoltFile.open(file)) {
+            try (BoltFile database = BoltFile.open(whole)) {
                 database.check();
             }
-            newest.add(new Newest(new State(file, contents, time, time, Integrity.INTACT, 0), isWithinLimit, snapshot.hashed(), new ArrayList<>()));
+            newest.add(new Newest(snapshot, new State(whole, contents, time, time, Integrity.INTACT, 0), isWithinLimit, new ArrayList<>()));
         } catch (IOException damaged) {
-            String reason = Workspace.reason(damaged);
+            String reason = workspace.withOwnNames(Workspace.reason(damaged));
             failed.add(Source.without(file.toString(), Kind.SNAPSHOT, Status.DAMAGED, reason.startsWith("expected sha256") ? "its hash does not match" : reason)
                     .reaching(reach));
         }
+    }
+
+    /** The file itself, or a copy without the partial revision that the database of a member has between the commits of a large deletion. */
+    private Path withWholeRevisions(SnapshotFile snapshot) throws IOException {
+        try (BoltFile database = BoltFile.open(snapshot.path())) {
+            if (database.value(Contents.bytes(Bucket.META.bucketName()), Contents.bytes(SplitCommit.MARKER_NAME)).isEmpty()) {
+                return snapshot.path();
+            }
+        }
+        Path copy = workspace.newFile(snapshot.path().toString());
+        snapshot.copyDatabase(copy, workspace.progress(), SnapshotFile.HashCheck.SKIPPED);
+        try (EngineSession session = new BoltEngine().openInUse(copy.resolveSibling(copy.getFileName() + ".companions"), copy, Engines.OPTIONS)) {
+            SplitCommit.rollBack(session, session.applied().index());
+        } catch (EngineCorruptException damage) {
+            throw new IOException(damage.getMessage(), damage);
+        }
+        return copy;
     }
 
     private static Source sourceOf(Newest file) {
@@ -117,13 +141,13 @@ final class SnapshotSurvey {
         if (!file.isWithinLimit) {
             notes.add("it is later than the chosen point");
         }
-        if (!file.isHashed) {
+        if (!file.snapshot.hashed()) {
             notes.add("it has no hash, so a changed value would not be noticed");
         }
         if (!file.earlier.isEmpty()) {
             notes.add("earlier snapshots of this cluster in the folder: " + file.earlier.size());
         }
-        return new Source(state.file().toString(), Kind.SNAPSHOT, file.isWithinLimit ? Status.USABLE : Status.EXCLUDED,
+        return new Source(file.snapshot.path().toString(), Kind.SNAPSHOT, file.isWithinLimit ? Status.USABLE : Status.EXCLUDED,
                 Optional.of(state).filter(_ -> file.isWithinLimit), new Reach(OptionalLong.empty(), state.contents().revision(), 0, Optional.of(state.time())), notes);
     }
 }

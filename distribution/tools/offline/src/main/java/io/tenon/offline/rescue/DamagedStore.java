@@ -45,7 +45,7 @@ sealed interface DamagedStore {
             StoreFindings findings = new StoreFindings(batches::put);
             read(findings);
             batches.commit();
-            SplitCommit.rollBack(session, findings.applied().orElse(-1));
+            SplitCommit.rollBack(session, findings.applied().orElse(SplitCommit.UNKNOWN_INDEX));
             filling.addTo(session);
             leftOut = KeyHistories.removeBeforeGaps(session);
             session.flush();

@@ -3,6 +3,7 @@ package io.tenon.offline.rescue;
 import com.google.protobuf.ByteString;
 import io.tenon.bolt.BoltFile;
 import io.tenon.mvcc.read.StoredKeyValue;
+import io.tenon.runtime.member.storage.SplitCommit;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.RowKeys;
@@ -79,12 +80,14 @@ final class OlderRows {
         return ByteString.copyFrom(StoredKeyValue.parse(value).keyBytes());
     }
 
-    /** Passes on all rows of a bucket. */
+    /** Passes on all rows of a bucket, except the guard of an interrupted commit. */
     static void scan(BoltFile file, Bucket bucket, StoreFindings.Rows rows) throws IOException {
         try {
             file.scan(bucket.bucketName().getBytes(StandardCharsets.US_ASCII), UNBOUNDED, UNBOUNDED, (key, value) -> {
                 try {
-                    rows.row(bucket, key, value);
+                    if (bucket != Bucket.KEY || !SplitCommit.isGuard(key, value)) {
+                        rows.row(bucket, key, value);
+                    }
                     return true;
                 } catch (IOException failed) {
                     throw new UncheckedIOException(failed);

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.bolt.BoltFile;
+import io.tenon.bolt.DamagedBoltFile;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.offline.snapshot.TestSnapshots;
 import io.tenon.offline.store.Engines;
@@ -16,6 +18,8 @@ import io.tenon.spi.storage.RowVisitor;
 import io.tenon.storage.bolt.BoltEngine;
 import io.tenon.storage.memory.MemoryEngine;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +104,32 @@ class DamagedStoreTest {
         try (EngineSession store = new MemoryEngine().open(folder.resolve("store"), Engines.OPTIONS)) {
             new DamagedStore.Engine("store", store).writeTo(database, _ -> { });
         }
+        assertHasOnlyWholeRevisions(database);
+    }
+
+    @Test
+    void interruptedCommitIsLeftOutWithoutAPlaceInTheLog(@TempDir Path folder) throws IOException {
+        Path damaged = TestSnapshots.withInterruptedCommit(folder);
+        String content = Files.readString(damaged, StandardCharsets.ISO_8859_1);
+        Files.writeString(damaged, content.replace("consistent_index", "consistent_indey"), StandardCharsets.ISO_8859_1);
+        Path database = folder.resolve("rescued.db");
+        try (DamagedBoltFile file = DamagedBoltFile.open(damaged)) {
+            new DamagedStore.Database("store", file, file.states().getFirst(), DamagedBoltFile.PageTest.NONE, List.of()).writeTo(database, _ -> { });
+        }
+        assertHasOnlyWholeRevisions(database);
+    }
+
+    @Test
+    void olderDatabaseFillsNoGapWithItsGuard(@TempDir Path folder) throws IOException {
+        List<Boolean> areRevisions = new ArrayList<>();
+        try (BoltFile older = BoltFile.open(TestSnapshots.withInterruptedCommit(folder))) {
+            OlderRows.scan(older, Bucket.KEY, (_, key, value) -> areRevisions.add(StoreFindings.isRevision(key, value)));
+        }
+        assertEquals(List.of(true), areRevisions.stream().distinct().toList());
+    }
+
+    private static void assertHasOnlyWholeRevisions(Path database) throws IOException {
+        Path folder = database.getParent();
         try (EngineSession rescued = new BoltEngine().openInUse(folder.resolve("companions"), database, Engines.OPTIONS); EngineView view = rescued.view()) {
             assertEquals(TestSnapshots.KEYS, view.count(Bucket.KEY));
         }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.rescue.MemberHistory.State;
+import io.tenon.offline.snapshot.TestSnapshots;
 import io.tenon.wal.DamagedLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -101,6 +102,18 @@ class RecoverTest {
         succeeds(original.resolve("early.db"), original.resolve("late"), original.resolve("early"), "--data-dir", target());
         assertEquals(before, contents(original));
         assertServes(late, late.revision() + BUMP);
+    }
+
+    @Test
+    void interruptedCommitChangesNeitherStateNorCluster() throws IOException {
+        Path whole = TestSnapshots.snapshot(Files.createDirectory(folder.resolve("whole")));
+        Path partial = TestSnapshots.withInterruptedCommit(Files.createDirectory(folder.resolve("partial")));
+        Map<Path, Integer> before = contents(partial.getParent());
+        succeeds(whole, "--data-dir", folder.resolve("wanted"));
+        String report = succeeds(partial, "--data-dir", target());
+        assertTrue(report.contains(partial + ", at revision " + (1 + TestSnapshots.KEYS)), report);
+        assertEquals(clusterOf(folder.resolve("wanted")), clusterOf(target()));
+        assertEquals(before, contents(partial.getParent()));
     }
 
     @Test
