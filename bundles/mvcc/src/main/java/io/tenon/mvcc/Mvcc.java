@@ -312,6 +312,11 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
     }
 
     @Override
+    public boolean isCompacting() {
+        return !compaction.isFinished();
+    }
+
+    @Override
     public void publish(Rows rows) {
         MvccView view = keyspace.freeze(rows);
         compaction.published(view);

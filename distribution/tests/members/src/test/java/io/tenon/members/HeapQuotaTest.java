@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
+import io.tenon.runtime.member.apply.StateMemory;
 import io.tenon.spi.state.ApplyContext;
 import io.tenon.spi.state.Ports;
 import io.tenon.spi.state.RequestKind;
@@ -72,7 +73,7 @@ class HeapQuotaTest {
 
     private RecordedReply<Object> settled(RecordedReply<Object> reply) {
         cluster.until("the answer", reply::done);
-        cluster.rest(Duration.ofMillis(300));
+        cluster.rest(Duration.ofMillis(600));
         return reply;
     }
 
@@ -96,8 +97,12 @@ class HeapQuotaTest {
     }
 
     private void disarm() {
-        apply(InternalRaftRequest.newBuilder()
-                .setAlarm(AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.DEACTIVATE).setAlarm(AlarmType.NOSPACE).setMemberID(small.id())));
+        apply(disarming());
+    }
+
+    private InternalRaftRequest.Builder disarming() {
+        return InternalRaftRequest.newBuilder()
+                .setAlarm(AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.DEACTIVATE).setAlarm(AlarmType.NOSPACE).setMemberID(small.id()));
     }
 
     @Test
@@ -124,8 +129,7 @@ class HeapQuotaTest {
     void deletionAndCompactionEndTheCondition() {
         fillUntilAlarm();
         long fullBytes = small.parts.stateMemory().usedBytes();
-        apply(InternalRaftRequest.newBuilder()
-                .setDeleteRange(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("long")).setRangeEnd(ByteString.copyFromUtf8("m"))));
+        deleteLongKeys();
         assertTrue(small.parts.stateMemory().usedBytes() <= fullBytes, "the tombstones were reserved");
         apply(InternalRaftRequest.newBuilder()
                 .setDeleteRange(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("first0"))));
@@ -134,6 +138,88 @@ class HeapQuotaTest {
         disarm();
         put(small).answer();
         assertEquals(List.of(), alarms());
+    }
+
+    /** Takes heap from the small member until its state has this part of the limit. */
+    private void growTo(int percent) {
+        StateMemory memory = small.parts.stateMemory();
+        small.parts.machines().add(new Ballast("more", 98, Set.of(), Set.of(), memory.limitBytes() * percent / 100 - memory.usedBytes()));
+    }
+
+    private void deleteLongKeys() {
+        apply(InternalRaftRequest.newBuilder()
+                .setDeleteRange(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("long")).setRangeEnd(ByteString.copyFromUtf8("m"))));
+    }
+
+    private void compactAll() {
+        cluster.compact(cluster.leader().revision());
+        cluster.rest(Duration.ofSeconds(2));
+    }
+
+    @Test
+    void smallPutLetsACompactionRemoveTheLastDeletion() {
+        // One entry, so that the state exceeds the limit by more than the deletion and the first compaction free.
+        settled(cluster.leader().put("long" + "k".repeat(1_000_000), "v")).answer();
+        assertEquals(List.of(small.id()), alarms());
+        deleteLongKeys();
+        compactAll();
+        disarm();
+        assertTrue(small.parts.stateMemory().freeBytes() < 0, "the compaction has kept the deleted key");
+        settled(small.put("any", "")).answer();
+        compactAll();
+        disarm();
+        put(small).answer();
+        assertEquals(List.of(), alarms());
+    }
+
+    @Test
+    void smallPutsRaiseTheAlarm() {
+        growTo(105);
+        cluster.rest(Duration.ofSeconds(2));
+        disarm();
+        assertEquals(List.of(), alarms());
+        settled(small.put("any", "")).answer();
+        assertEquals(Refusals.NO_SPACE, settled(small.put("other", "")).refusal());
+    }
+
+    @Test
+    void followerThatReplaysAFullStateRaisesNoAlarm() {
+        cluster.cut(small.name);
+        // The follower gets these entries in several messages.
+        for (int at = 0; at < 6; at++) {
+            settled(cluster.leader().put("long" + at + "k".repeat(600_000), "v")).answer();
+        }
+        deleteLongKeys();
+        settled(cluster.leader().put("any", "")).answer();
+        compactAll();
+        cluster.heal(small.name);
+        cluster.rest(Duration.ofSeconds(5));
+        cluster.converge();
+        assertEquals(List.of(), cluster.snapshotIndexes);
+        assertEquals(List.of(), alarms());
+    }
+
+    @Test
+    void rowsThatACompactionWillRemoveRaiseNoAlarm() {
+        fillUntilAlarm();
+        deleteLongKeys();
+        apply(InternalRaftRequest.newBuilder().setDeleteRange(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("first0"))));
+        cluster.leader().propose(InternalRaftRequest.newBuilder()
+                .setCompaction(CompactionRequest.newBuilder().setRevision(cluster.leader().revision())).build());
+        cluster.leader().propose(disarming().build());
+        cluster.until("the alarm is disarmed", () -> small.cluster.alarms().isEmpty());
+        assertTrue(small.parts.stateMemory().freeBytes() < KEY_BYTES, "the rows are not removed yet");
+        put(small).answer();
+        assertEquals(List.of(), alarms());
+    }
+
+    @Test
+    void compactionDoesNotDelayTheAlarmFarAboveTheLimit() {
+        StateMemory memory = new StateMemory(1_000);
+        memory.update(0, true);
+        assertEquals(1_100, memory.alarmBytes());
+        memory.update(0, false);
+        assertEquals(1_000, memory.alarmBytes());
     }
 
     @Test

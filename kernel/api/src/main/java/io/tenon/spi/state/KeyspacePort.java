@@ -15,6 +15,11 @@ public interface KeyspacePort {
         return 0;
     }
 
+    /** Whether a compaction is applied whose rows are not all removed yet. */
+    default boolean isCompacting() {
+        return false;
+    }
+
     /**
      * Deletes these keys, in this order, in one revision; absent keys are skipped. Returns the revision after it.
      *

@@ -103,8 +103,7 @@ public final class NodeParts {
         // The rows count against the quota, not the space that the engine will reuse.
         QuotaGate quota = gate(new QuotaGate.Quota(() -> config.storage().quotaBytes(), () -> storage.size().uncompressed().inUseBytes(), QuotaGate::cost),
                 "backend quota", () -> "compact and defragment, or raise the quota");
-        QuotaGate heapQuota = gate(new QuotaGate.Quota(stateMemory::limitBytes, stateMemory::usedBytes, QuotaGate::heapCost),
-                "the heap for keys, leases and users", stateMemory::remedy);
+        QuotaGate heapQuota = heapGate();
         pipeline = new ProposalPipeline(new RequestCodec(config.compat()), new RequestIds(identity.memberId(), environment.wallMillis().getAsLong()),
                 new ProposalPipeline.Bounds(config.limits().maxRequestBytes(), requestTimeoutNanos, ProposalPipeline.Bounds.MOST_WAITING,
                         HeapBudget.PROPOSALS.bytes(), SlowWarnings.of(config.flags()).apply()),
@@ -118,7 +117,7 @@ public final class NodeParts {
         applyLoop.onTick(_ -> quota.look());
         // Between two ticks, long keys could fill much of a small heap.
         applyLoop.onPublish(() -> {
-            stateMemory.update(machines.neededHeapBytes());
+            stateMemory.update(machines.neededHeapBytes(), machines.keyspace().isCompacting());
             heapQuota.look();
         });
         applyLoop.onTick(storage.changes()::tick);
@@ -176,6 +175,12 @@ public final class NodeParts {
 
     private List<ClusterMember> members() {
         return machines.membershipInPlace().map(MembershipPort::members).orElse(List.of());
+    }
+
+    /** A member that is behind may pass through a full state that the cluster has left. So it applies all committed entries before it raises the alarm. */
+    private QuotaGate heapGate() {
+        return gate(new QuotaGate.Quota(stateMemory::alarmBytes, stateMemory::usedBytes, QuotaGate::heapCost,
+                reply -> applyLoop().reads().askReserved(consensus().get(), reply)), "the heap for keys, leases and users", stateMemory::remedy);
     }
 
     /** A learner raises no alarm, which would stop the cluster. */

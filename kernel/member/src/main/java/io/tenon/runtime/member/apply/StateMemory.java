@@ -13,10 +13,12 @@ public final class StateMemory {
     private static final int WARNING_PERCENT = 80;
     /** The log gets another line when the state has grown by this much. */
     private static final int LOG_STEP_PERCENT = 10;
+    private static final int COMPACTION_MARGIN_PERCENT = 10;
     private static final long MIB = 1 << 20;
 
     private final long limitBytes;
     private volatile long usedBytes;
+    private volatile boolean compacting;
     /** Owned by the apply loop. */
     private long nextLogPercent = WARNING_PERCENT;
 
@@ -26,6 +28,11 @@ public final class StateMemory {
 
     public long limitBytes() {
         return limitBytes;
+    }
+
+    /** The used bytes at which writes stop. That is above the limit during a compaction, because the count includes the rows that it will remove. */
+    public long alarmBytes() {
+        return compacting ? limitBytes + limitBytes * COMPACTION_MARGIN_PERCENT / 100 : limitBytes;
     }
 
     /** As of the last batch of entries. */
@@ -39,8 +46,9 @@ public final class StateMemory {
     }
 
     /** Called on the apply loop. */
-    public void update(long bytes) {
+    public void update(long bytes, boolean isCompacting) {
         usedBytes = bytes;
+        compacting = isCompacting;
         long percent = percent(bytes);
         if (percent >= nextLogPercent) {
             nextLogPercent = percent - percent % LOG_STEP_PERCENT + LOG_STEP_PERCENT;

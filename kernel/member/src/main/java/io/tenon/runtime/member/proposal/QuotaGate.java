@@ -2,6 +2,7 @@ package io.tenon.runtime.member.proposal;
 
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
+import io.tenon.api.Reply;
 import io.tenon.spi.state.RequestKind;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
@@ -25,11 +26,12 @@ public final class QuotaGate implements ProposalPipeline.ProposalCheck {
     private static final long LEASE_BYTES = 64;
     /** The heap for a new key, or for its attachment to a lease, beside the bytes of the key. */
     private static final long KEY_HEAP_BYTES = 64;
+    private static final int MAX_SMALL_KEY_BYTES = 256;
 
     private final Quota quota;
     private final BooleanSupplier alarmActive;
     private final Consumer<Runnable> raiseAlarm;
-    /** An alarm was proposed and not answered yet. */
+    /** An alarm waits for recent used bytes, or for its answer. */
     private final AtomicBoolean raising = new AtomicBoolean();
     /** The used bytes at the last look. Owned by the apply loop. */
     private long seenBytes = Long.MAX_VALUE;
@@ -37,9 +39,16 @@ public final class QuotaGate implements ProposalPipeline.ProposalCheck {
     /**
      * The space that a gate guards. All parts are called on any thread.
      *
-     * @param cost what a request may add, in bytes; 0 for one that is never refused
+     * @param cost    what a request may add, in bytes; 0 for one that is never refused
+     * @param catchUp answers when the used bytes are recent enough for an alarm
      */
-    public record Quota(LongSupplier limitBytes, LongSupplier usedBytes, ToLongBiFunction<RequestKind, InternalRaftRequest> cost) {
+    public record Quota(LongSupplier limitBytes, LongSupplier usedBytes, ToLongBiFunction<RequestKind, InternalRaftRequest> cost,
+                        Consumer<Reply<Long>> catchUp) {
+
+        /** A space whose used bytes are taken as they are. */
+        public Quota(LongSupplier limitBytes, LongSupplier usedBytes, ToLongBiFunction<RequestKind, InternalRaftRequest> cost) {
+            this(limitBytes, usedBytes, cost, reply -> reply.accept(0L));
+        }
     }
 
     /**
@@ -55,15 +64,28 @@ public final class QuotaGate implements ProposalPipeline.ProposalCheck {
     @Override
     public Optional<Refusal> check(RequestKind kind, InternalRaftRequest request) {
         long cost = quota.cost.applyAsLong(kind, request);
-        if (cost == 0 || quota.usedBytes.getAsLong() + cost < quota.limitBytes.getAsLong()) {
+        if (cost == 0 || fits(cost)) {
             return Optional.empty();
         }
-        raise();
+        raise(cost);
         return Optional.of(Refusals.NO_SPACE);
     }
 
-    private void raise() {
+    private boolean fits(long cost) {
+        return quota.usedBytes.getAsLong() + cost < quota.limitBytes.getAsLong();
+    }
+
+    private void raise(long cost) {
         if (!alarmActive.getAsBoolean() && raising.compareAndSet(false, true)) {
+            // After a refusal, the next request or growth tries again.
+            quota.catchUp.accept(Reply.of(_ -> raiseIfStillFull(cost), _ -> raising.set(false)));
+        }
+    }
+
+    private void raiseIfStillFull(long cost) {
+        if (fits(cost) || alarmActive.getAsBoolean()) {
+            raising.set(false);
+        } else {
             raiseAlarm.accept(() -> raising.set(false));
         }
     }
@@ -75,7 +97,7 @@ public final class QuotaGate implements ProposalPipeline.ProposalCheck {
     public void look() {
         long nowBytes = quota.usedBytes.getAsLong();
         if (nowBytes >= quota.limitBytes.getAsLong() && nowBytes > seenBytes) {
-            raise();
+            raise(0);
         }
         seenBytes = nowBytes;
     }
@@ -94,10 +116,13 @@ public final class QuotaGate implements ProposalPipeline.ProposalCheck {
     /**
      * What a request may add to the state in the heap, in bytes; 0 for one that adds nothing. As in etcd, the alarm does not stop users and roles, so only
      * the member that gets such a request refuses it.
+     *
+     * <p>A put of a small key without a lease is free, and only the alarm stops it. A compaction keeps the keys that its own revision has deleted, so a full
+     * member has to permit a later revision.
      */
     public static long heapCost(RequestKind kind, InternalRaftRequest request) {
         return switch (kind) {
-            case PUT -> ofKey(request.getPut());
+            case PUT -> request.getPut().getLease() == 0 && request.getPut().getKey().size() <= MAX_SMALL_KEY_BYTES ? 0 : ofKey(request.getPut());
             case TXN -> ofTxn(request.getTxn(), QuotaGate::ofKey);
             case LEASE_GRANT -> LEASE_BYTES;
             case AUTH -> request.hasAuthUserAdd() || request.hasAuthUserGrantRole() || request.hasAuthRoleAdd() || request.hasAuthRoleGrantPermission()
