@@ -7,7 +7,7 @@ package io.tenon.api.memory;
  * yields}, and a reserve for the node's own objects and for garbage. A limit below is the most that one user gets while the others need little. Thread-safe.
  */
 public enum HeapBudget {
-    /** Replicated state: the index of the keys and their revisions, the summaries of rows, leases, users and roles. */
+    /** Replicated state: the index of the keys and their revisions, the summaries of rows, leases, users and roles. It gets less of a heap below 256 MiB. */
     STATE(40, Kind.GUARANTEED),
     /** The payloads of writes in progress. */
     PROPOSALS(4, Kind.GUARANTEED),
@@ -48,6 +48,8 @@ public enum HeapBudget {
     static final int MIN_UNITS = 1;
     static final int RESERVE_UNITS = 14;
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+    /** The node's own objects and its unsaved rows do not shrink with the heap. The state leaves them this much of three quarters of it. */
+    private static final long FIXED_RESERVE_BYTES = 32L << 20;
 
     final int units;
     final Kind kind;
@@ -81,11 +83,14 @@ public enum HeapBudget {
 
     /** The limit in a heap of the given size. */
     public long bytesOf(long heapBytes) {
-        return heapBytes / UNITS * units;
+        long bytes = heapBytes / UNITS * units;
+        long quarterBytes = heapBytes / 4;
+        return this == STATE ? Math.min(bytes, Math.max(quarterBytes, 3 * quarterBytes - FIXED_RESERVE_BYTES)) : bytes;
     }
 
     /** The smallest heap in which the limit has the given size: the advice for an operator. */
     public long heapBytesFor(long partBytes) {
-        return Math.ceilDiv(partBytes, units) * UNITS;
+        long bytes = Math.ceilDiv(partBytes, units) * UNITS;
+        return this == STATE ? Math.max(bytes, 4 * Math.min(partBytes, Math.ceilDiv(partBytes + FIXED_RESERVE_BYTES, 3))) : bytes;
     }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,14 @@ class HeapBudgetTest {
     @Test
     void guaranteedUsersFitIntoThePoolTogether() {
         assertTrue(users(HeapBudget.Kind.GUARANTEED).mapToInt(user -> user.units).sum() <= HeapBudget.POOL_UNITS);
+    }
+
+    @Test
+    void stateGetsLessOfASmallHeap() {
+        Map.of(32L, 8L, 64L, 16L, 128L, 64L, 192L, 112L, 256L, 160L, 1_024L, 640L).forEach((heapMib, stateMib) -> {
+            assertEquals(stateMib << 20, HeapBudget.STATE.bytesOf(heapMib << 20));
+            assertEquals(heapMib << 20, HeapBudget.STATE.heapBytesFor(stateMib << 20));
+        });
     }
 
     @Test
