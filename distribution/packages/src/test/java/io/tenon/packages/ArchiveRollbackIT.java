@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ArchiveRollbackIT extends UpgradeStory {
     private static final List<String> ENGINES = List.of("mvstore", "rocksdb", "bolt");
-    /** The operator keeps this fix of {@code lease} on the previous release. The upgrade ends that choice. */
+    /** The operator keeps this fix of {@code lease} on the previous release. The next release supersedes it, and going back runs it again. */
     private static final String FIX = PreviousRelease.VERSION + ".fix1";
     /** The cluster's choice for {@code watch}. No release supersedes it, but it runs only on the release that it was built for. */
     private static final String OWN_VERSION = "99.0.0";
@@ -122,7 +122,7 @@ class ArchiveRollbackIT extends UpgradeStory {
             awaitTransports(hosts.get(1), Map.of("mvstore", "zstd", "bolt", "zstd"));
             changeEach(hosts.subList(1, 3), back, load);
             assertAllRun(PreviousRelease.VERSION);
-            assertChoicesHold("300", PreviousRelease.VERSION, OWN_VERSION, PreviousRelease.VERSION);
+            assertChoicesHold("300", PreviousRelease.VERSION, OWN_VERSION, FIX);
             assertHashesAgree(run(upgrade.getLast()));
             assertUndoneFromTheBin("/upgraded/");
             load.assertNothingIsLost();
