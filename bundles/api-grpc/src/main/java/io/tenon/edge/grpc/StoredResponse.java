@@ -23,7 +23,7 @@ final class StoredResponse {
 
     private final WatchReply reply;
     private final KeyHistory history;
-    /** Of the events of one message. */
+    /** The limit for the events of one message. */
     private final long limitBytes;
     /** From the first event of the message that is being measured on. */
     private Optional<StoredEvents> unsent;

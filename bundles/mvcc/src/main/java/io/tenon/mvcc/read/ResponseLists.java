@@ -27,7 +27,7 @@ public final class ResponseLists {
     private final InlineRows shared;
     private final List<Optional<RowPieces>> listings = new ArrayList<>();
     private long revision = Long.MAX_VALUE;
-    /** Of the rows that are part of the response already. */
+    /** The size of the rows that are part of the response already. */
     private int inlineBytes;
     /** The client gets this in the place of the response, so later rows are not collected. */
     private Optional<Refusal> refusal = Optional.empty();

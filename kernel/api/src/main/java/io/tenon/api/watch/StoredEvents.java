@@ -46,7 +46,7 @@ public record StoredEvents(WatchCreateRequest selection, Place from, long count)
         private final long revision;
         private Iterator<KeyHistory.Revision> runs = Collections.emptyIterator();
         private Iterator<Change> changes = Collections.emptyIterator();
-        /** Of the next change. */
+        /** The sub-revision of the next change. */
         private long sub;
         private long unread;
 
