@@ -95,7 +95,8 @@ class RememberedDamageTest {
         byte[] marker = SplitCommit.MARKER_NAME.getBytes(StandardCharsets.US_ASCII);
         try (EngineSession store = openStore()) {
             ImportBatch rows = new ImportBatch();
-            rows.add(Bucket.META, marker, ByteBuffer.allocate(Long.BYTES + RowKeys.PUT_BYTES).putLong(store.applied().index()).put(RowKeys.first(99)).array());
+            rows.add(Bucket.META, marker, ByteBuffer.allocate(1 + Long.BYTES + RowKeys.PUT_BYTES).put((byte) 1).putLong(store.applied().index())
+                    .put(RowKeys.first(99)).array());
             store.commit(rows, store.applied());
             store.flush();
         }

@@ -38,10 +38,11 @@ public final class TestSnapshots {
     /** Also has the first row of a further revision and the guard, as the database of a member that is between the commits of a large deletion. */
     public static Path withInterruptedCommit(Path folder) throws IOException {
         byte[] firstKey = RowKeys.tombstone(2 + KEYS, 0);
+        byte[] marker = ByteBuffer.allocate(1 + Long.BYTES + firstKey.length).put((byte) 1).putLong(400).put(firstKey).array();
         RowChanges rows = new RowChanges();
         rows.put(Bucket.KEY, firstKey, StoredKeyValue.tombstone(utf8("key1")));
         rows.put(Bucket.KEY, RowKeys.put(2 + KEYS, 2), new byte[] {7});
-        rows.put(Bucket.META, utf8("tenonSplitCommit"), ByteBuffer.allocate(Long.BYTES + firstKey.length).putLong(400).put(firstKey).array());
+        rows.put(Bucket.META, utf8("tenonSplitCommit"), marker);
         return snapshot(folder, "3.5.0", rows);
     }
 

@@ -33,6 +33,10 @@ public final class SplitCommit {
 
     private static final Logger LOG = LoggerFactory.getLogger(SplitCommit.class);
     private static final byte[] MARKER = MARKER_NAME.getBytes(StandardCharsets.US_ASCII);
+    /** The first byte of the marker. It covers the guard too. */
+    private static final int FORMAT = 1;
+    /** The format and the applied index. */
+    private static final int MARKER_HEADER_BYTES = 1 + Long.BYTES;
     /** No message of protobuf begins with this byte: it has the field number 0 and the wire type 7. */
     private static final byte[] GUARD_VALUE = {7};
     private static final byte[] NO_BOUND = {};
@@ -74,7 +78,7 @@ public final class SplitCommit {
     private static void saveKeyspace(MemTable batch, LogMark saved, long maxPieceBytes, Target target) throws EngineException {
         MemTable.Slice rows = batch.slice();
         byte[] firstKey = rows.keys()[0];
-        byte[] marker = ByteBuffer.allocate(Long.BYTES + firstKey.length).putLong(saved.index()).put(firstKey).array();
+        byte[] marker = ByteBuffer.allocate(MARKER_HEADER_BYTES + firstKey.length).put((byte) FORMAT).putLong(saved.index()).put(firstKey).array();
         byte[][] next = {firstKey};
         for (boolean isAtEnd = false; !isAtEnd;) {
             ImportBatch piece = new ImportBatch();
@@ -94,6 +98,7 @@ public final class SplitCommit {
      * opened store are used; blocks on the disk. After a crash in this method, the next call continues.
      *
      * @param appliedIndex the store's place in the log
+     * @throws EngineException also if the marker has a later format; the store is then unchanged
      */
     public static void rollBack(EngineSession session, long appliedIndex) throws EngineException {
         Optional<byte[]> marker;
@@ -103,11 +108,8 @@ public final class SplitCommit {
         if (marker.isEmpty()) {
             return;
         }
-        byte[] firstKey = Arrays.copyOfRange(marker.get(), Math.min(Long.BYTES, marker.get().length), marker.get().length);
-        if (!RowKeys.isWellFormed(firstKey)) {
-            throw new EngineCorruptException("meta/" + MARKER_NAME + " names no revision: " + MemTable.hex(marker.get()));
-        }
-        long markedIndex = ByteBuffer.wrap(marker.get()).getLong();
+        byte[] firstKey = firstKeyOf(marker.get());
+        long markedIndex = ByteBuffer.wrap(marker.get()).getLong(1);
         if (appliedIndex == markedIndex || appliedIndex == UNKNOWN_INDEX || hasGuard(firstKey, session)) {
             long rows = removeFrom(firstKey, session);
             LOG.info("removed the rows of an interrupted commit, which the log has too applied-index={} from-revision={} rows={}", markedIndex,
@@ -121,6 +123,19 @@ public final class SplitCommit {
         last.change(Bucket.META, MARKER, Optional.empty());
         session.commit(last, session.applied());
         session.flush();
+    }
+
+    private static byte[] firstKeyOf(byte[] marker) throws EngineException {
+        int format = marker.length == 0 ? 0 : Byte.toUnsignedInt(marker[0]);
+        if (format > FORMAT) {
+            throw new EngineException("a newer version of Tenon has left a large deletion unfinished in this store: meta/" + MARKER_NAME + " has format "
+                    + format + ", and this version reads format " + FORMAT + "; run the newer version until the member has caught up");
+        }
+        byte[] firstKey = Arrays.copyOfRange(marker, Math.min(MARKER_HEADER_BYTES, marker.length), marker.length);
+        if (format != FORMAT || !RowKeys.isWellFormed(firstKey)) {
+            throw new EngineCorruptException("meta/" + MARKER_NAME + " names no revision: " + MemTable.hex(marker));
+        }
+        return firstKey;
     }
 
     /** No program continues a store with the guard, but a restore by etcdutl gives it another place in the log. */

@@ -2,18 +2,26 @@ package io.tenon.runtime.member.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.RowKeys;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SplitCommitTest {
     private static final LogMark BEFORE = new LogMark(1, 5);
@@ -54,6 +62,60 @@ class SplitCommitTest {
         FakeEngineSession whole = new FakeEngineSession();
         whole.commit(batch, AFTER);
         return whole.rows();
+    }
+
+    /** A line has a bucket, a key and a value. */
+    private static List<String> golden() throws IOException {
+        try (InputStream file = SplitCommitTest.class.getResourceAsStream("/golden/split-commit-1")) {
+            return new String(file.readAllBytes(), StandardCharsets.US_ASCII).lines().toList();
+        }
+    }
+
+    private static FakeEngineSession storeOf(List<String> lines) throws EngineException {
+        ImportBatch rows = new ImportBatch();
+        lines.stream().map(line -> line.split(" "))
+                .forEach(row -> rows.add(Bucket.of(row[0]).orElseThrow(), HexFormat.of().parseHex(row[1]), HexFormat.of().parseHex(row[2])));
+        FakeEngineSession store = new FakeEngineSession();
+        store.commit(rows, BEFORE);
+        return store;
+    }
+
+    private static FakeEngineSession withMarker(String hex) throws IOException {
+        FakeEngineSession store = storeOf(golden());
+        ImportBatch marker = new ImportBatch();
+        marker.add(Bucket.META, SplitCommit.MARKER_NAME.getBytes(StandardCharsets.US_ASCII), HexFormat.of().parseHex(hex));
+        store.commit(marker, BEFORE);
+        return store;
+    }
+
+    @Test
+    void firstCommitWritesTheGoldenRows() throws IOException {
+        crashAfter(1);
+        assertEquals(storeOf(golden()).rows(), session.rows());
+    }
+
+    @Test
+    void goldenRowsAreRolledBack() throws IOException {
+        FakeEngineSession store = storeOf(golden());
+        SplitCommit.rollBack(store, BEFORE.index());
+        assertEquals(rowsBefore, store.rows());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"02", "02000000000000000500000000000000035f0000000000000000", "ff00"})
+    void laterFormatIsRefusedAndNothingIsWritten(String marker) throws IOException {
+        FakeEngineSession store = withMarker(marker);
+        Map<String, Integer> rows = store.rows();
+        String message = assertThrows(EngineException.class, () -> SplitCommit.rollBack(store, BEFORE.index())).getMessage();
+        assertTrue(message.contains("has format " + HexFormat.fromHexDigits(marker, 0, 2) + ", and this version reads format 1"), message);
+        assertEquals(rows, store.rows());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "01", "010000000000000005", "00000000000000000500000000000000035f0000000000000000"})
+    void malformedMarkerIsDamage(String marker) throws IOException {
+        FakeEngineSession store = withMarker(marker);
+        assertThrows(EngineCorruptException.class, () -> SplitCommit.rollBack(store, BEFORE.index()));
     }
 
     @Test
