@@ -48,6 +48,7 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
             + "or --tenon-backup-keep has removed its time";
 
     private final SnapshotSchedule schedule;
+    private final ChangeFeed feed;
     private final Optional<ContinuousBackup> continuous;
     /** A recovery takes about 50 MiB of the heap, so those of operators take turns. */
     private final Semaphore recoveries = new Semaphore(1, true);
@@ -60,6 +61,7 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
                          @Reference(target = Slot.TARGET) ChangeFeed feed, @Reference(target = Slot.TARGET) Proposals proposals,
                          @Reference(target = Slot.TARGET) KeyValues keys) {
         this.schedule = schedule;
+        this.feed = feed;
         MemberState.DataDisk disk = () -> DiskSpace.of(config.dataDirectory()).usableBytes();
         continuous = BackupFlags.of(config).map(flags -> new ContinuousBackup(flags, new MemberState(feed, proposals, keys, disk), () -> providers, peers));
     }
@@ -93,10 +95,15 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
         }
     }
 
-    /** The feed has the rows of all entries that fit into it, so no compaction waits. */
+    /** The backup saves no values: the feed has the rows of all entries that fit into it. */
     @Override
     public CompletionStage<?> compacting(long revision) {
         return CompletableFuture.completedStage(revision);
+    }
+
+    @Override
+    public boolean needsRevisions(long from, long to) {
+        return feed.needsRevisions(from, to);
     }
 
     @Override

@@ -90,8 +90,8 @@ final class RetryingHistory implements KeyHistory {
     }
 
     @Override
-    public Optional<ByteString> valueBeforeNow(ByteString key, long revision) {
-        return history.valueBeforeNow(key, revision);
+    public Optional<ByteString> retainedBeforeNow(ByteString key, long revision) {
+        return history.retainedBeforeNow(key, revision);
     }
 
     @Override

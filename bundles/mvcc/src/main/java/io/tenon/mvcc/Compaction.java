@@ -166,7 +166,7 @@ final class Compaction {
     void tick(ApplyContext context, long nowNanos) {
         long slices = slicesSince(lastTickNanos, nowNanos);
         lastTickNanos = OptionalLong.of(nowNanos);
-        if (hash instanceof HashStep.Wanted || !isFinished() && results.keepers.areSaving(keyspace, nowNanos)) {
+        if (hash instanceof HashStep.Wanted || !isFinished() && passWaits(context, nowNanos)) {
             return;
         }
         for (long slice = slices; slice > 0 && !areRowsGone(); slice--) {
@@ -176,6 +176,11 @@ final class Compaction {
         if (areRowsGone() && !hashing && !isFinished()) {
             finish(context);
         }
+    }
+
+    /** A pass that has begun goes on while a later compaction waits. Otherwise successive waits could keep all rows. */
+    private boolean passWaits(ApplyContext context, long nowNanos) {
+        return results.keepers.needRows(keyspace, context.ports().events(), nowNanos) && passRevision > results.keepers.removedRevision();
     }
 
     private boolean areRowsGone() {

@@ -126,24 +126,11 @@ final class HashKv {
         if (main > compactRevision) {
             return true;
         }
-        boolean tombstone = RowKeys.isTombstone(rowKey);
-        if (tombstone && main == compactRevision) {
-            return false;
-        }
-        if (keepsNothing) {
-            // etcd takes an empty set of kept revisions for none at all, and then counts every row that is not removed yet.
-            return isKnown(new RevisionRow(main, RowKeys.sub(rowKey), tombstone), value);
-        }
-        return !tombstone && isNewest(RowKeys.sub(rowKey), main, value);
-    }
-
-    /** Unsaved rows stay visible a little longer than they exist; the index knows which exist. */
-    private boolean isKnown(RevisionRow row, byte[] value) {
-        return view.index().revisions(StoredKeyValue.parse(value).keyBytes()).contains(row);
-    }
-
-    private boolean isNewest(long sub, long main, byte[] value) {
-        return view.index().find(StoredKeyValue.parse(value).keyBytes(), revision, found) && found.main() == main && found.sub() == sub;
+        // etcd takes an empty set of kept revisions for none at all, and then counts every row that is not removed. Those that a waiting compaction will
+        // remove are left out here, because members begin the removal at different times.
+        long keptAtRevision = keepsNothing ? compactRevision : revision;
+        return !RowKeys.isTombstone(rowKey) && view.index().find(StoredKeyValue.parse(value).keyBytes(), keptAtRevision, found) && found.main() == main
+                && found.sub() == RowKeys.sub(rowKey);
     }
 
     /** A hash and what it was made of. */

@@ -5,6 +5,7 @@ import io.tenon.mvcc.CatchUpCheck.Role;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
+import io.tenon.spi.state.RevisionConsumer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,16 +13,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells history keepers what was deleted, and has compactions wait until they have saved values. Puts cost nothing here, and a deletion a short note. Owned by
- * the apply loop; other threads add and remove keepers, and ask for {@link #removedRevision}.
+ * Tells history keepers what was deleted, and has compactions wait until they have saved values, and until each {@link RevisionConsumer} has read its
+ * revisions. Puts cost nothing here, and a deletion a short note. Owned by the apply loop; other threads add and remove keepers, note their reads, and ask
+ * which rows are removed.
  */
 final class HistoryKeepers {
+    /** A compaction waits this long after its start, or after the last read of its rows by a consumer. */
     static final Duration LONGEST_SAVING = Duration.ofSeconds(30);
+    /** The limit of the whole wait, so that a slow client cannot keep a full store from shrinking. */
+    static final Duration MAX_WAIT = Duration.ofMinutes(5);
     /** Bundles of keepers start some seconds after the keyspace. */
     static final Duration LONGEST_START = Duration.ofSeconds(30);
     private static final Logger LOG = LoggerFactory.getLogger(HistoryKeepers.class);
@@ -36,7 +43,13 @@ final class HistoryKeepers {
     /** The last compaction that keepers were asked about. */
     private long askedRevision = MvccView.NEVER_COMPACTED;
     private List<CompletableFuture<?>> saving = List.of();
-    private long saveUntilNanos;
+    /** Empty while no compaction waits. */
+    private OptionalLong waitStartNanos = OptionalLong.empty();
+    private long progressNanos;
+    /** Of the reads since the last tick of a wait. */
+    private final AtomicLong lowestReadRevision = new AtomicLong(Long.MAX_VALUE);
+    /** No row from this revision on is removed. Unlike {@link #removedRevision}, it allows for a compaction that a restored store has partly carried out. */
+    private volatile long retainedRevision = MvccView.NEVER_COMPACTED;
     /** Rows of deleted keys may be gone up to this revision. */
     private volatile long removedRevision = MvccView.NEVER_COMPACTED;
 
@@ -62,12 +75,23 @@ final class HistoryKeepers {
         return removedRevision;
     }
 
+    long retainedRevision() {
+        return retainedRevision;
+    }
+
+    /** A consumer has read rows of this revision. */
+    void noteRead(long revision) {
+        lowestReadRevision.accumulateAndGet(revision, Math::min);
+    }
+
     /** The keyspace was read from its rows, or taken over. */
     void restored(Keyspace keyspace) {
         ofDeletions.restart(keyspace.revision());
         ofRevisions.restart(keyspace.revision());
         askedRevision = keyspace.finishedCompactRevision();
         removedRevision = askedRevision;
+        retainedRevision = keyspace.compactRevision();
+        waitStartNanos = OptionalLong.empty();
         saving = List.of();
         startNanos = OptionalLong.empty();
         catchUp.restart();
@@ -99,10 +123,10 @@ final class HistoryKeepers {
     }
 
     /**
-     * Whether the rows of a compaction must stay, because a keeper is starting or saving values. Called before the first of them is removed, and until this is
-     * false.
+     * Whether the rows of a compaction must stay, because a keeper is starting or saving values, or a consumer has yet to read a large revision. Called at each
+     * tick of an unfinished compaction.
      */
-    boolean areSaving(Keyspace keyspace, long nowNanos) {
+    boolean needRows(Keyspace keyspace, RevisionConsumer watchers, long nowNanos) {
         if (isKeeperStarting(nowNanos)) {
             return true;
         }
@@ -110,25 +134,45 @@ final class HistoryKeepers {
         if (askedRevision != compactRevision) {
             ask(compactRevision, keyspace.revision(), nowNanos);
         }
-        if (saving.stream().allMatch(CompletableFuture::isDone)) {
-            removedRevision = compactRevision;
-            return false;
+        boolean isUnread = isUnread(watchers, compactRevision);
+        if (isUnread || !saving.stream().allMatch(CompletableFuture::isDone)) {
+            if (mayWait(compactRevision, nowNanos)) {
+                return true;
+            }
+            LOG.warn("a compaction has waited too long for {}, and removes the rows revision={} waited-seconds={}",
+                    isUnread ? "a watcher or the backup to read a large revision" : "a history keeper to save deleted values", compactRevision,
+                    TimeUnit.NANOSECONDS.toSeconds(nowNanos - waitStartNanos.orElseThrow()));
         }
-        if (nowNanos - saveUntilNanos < 0) {
-            return true;
-        }
-        LOG.warn("a history keeper did not save deleted values in time, they are removed revision={} limit-seconds={}", compactRevision,
-                LONGEST_SAVING.toSeconds());
+        waitStartNanos = OptionalLong.empty();
         saving = List.of();
         removedRevision = compactRevision;
+        retainedRevision = compactRevision;
         return false;
+    }
+
+    /** A compaction removes the previous values of its own revision too. */
+    private boolean isUnread(RevisionConsumer watchers, long compactRevision) {
+        if (retainedRevision == compactRevision) {
+            return false;
+        }
+        boolean[] needed = {watchers.needsRevisions(retainedRevision, compactRevision + 1)};
+        for (KeeperGroup group : List.of(ofDeletions, ofRevisions)) {
+            group.call(keeper -> needed[0] |= keeper.needsRevisions(retainedRevision, compactRevision + 1));
+        }
+        return needed[0];
+    }
+
+    /** A further compaction does not renew the limits, or frequent ones would wait for ever. */
+    private boolean mayWait(long compactRevision, long nowNanos) {
+        if (lowestReadRevision.getAndSet(Long.MAX_VALUE) <= compactRevision || waitStartNanos.isEmpty()) {
+            progressNanos = nowNanos;
+        }
+        waitStartNanos = OptionalLong.of(waitStartNanos.orElse(nowNanos));
+        return nowNanos - progressNanos < LONGEST_SAVING.toNanos() && nowNanos - waitStartNanos.getAsLong() < MAX_WAIT.toNanos();
     }
 
     private void ask(long compactRevision, long newestRevision, long nowNanos) {
         askedRevision = compactRevision;
-        if (saving.stream().allMatch(CompletableFuture::isDone)) {
-            saveUntilNanos = nowNanos + LONGEST_SAVING.toNanos(); // otherwise frequent compactions would wait for ever
-        }
         List<CompletableFuture<?>> asked = new ArrayList<>();
         for (KeeperGroup group : List.of(ofDeletions, ofRevisions)) {
             group.tell(nowNanos, newestRevision);

@@ -429,9 +429,9 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         return reads;
     }
 
-    /** Compactions have begun to remove rows up to this revision. Thread-safe. */
-    long removedRevision() {
-        return historyKeepers.removedRevision();
+    /** Knows which rows compactions have begun to remove. */
+    HistoryKeepers keepers() {
+        return historyKeepers;
     }
 
     @Override

@@ -47,7 +47,30 @@ public final class MvccHistory implements KeyHistory {
 
     @Override
     public Page read(Place from, int mostRevisions, long mostBytes) {
-        return reads.runNow(view -> new Scan(mostRevisions, mostBytes).read(view, from));
+        return reads.runNow(view -> {
+            requireUncompacted(from, view.compactRevision());
+            return new Scan(mostRevisions, mostBytes).read(view, from);
+        });
+    }
+
+    @Override
+    public long retainedRevision() {
+        return mvcc.keepers().retainedRevision();
+    }
+
+    @Override
+    public Page readRetained(Place from, int maxRevisions, long maxBytes) {
+        Page page = reads.runNow(view -> new Scan(maxRevisions, maxBytes).read(view, from));
+        // Checked afterwards, because the removal may have begun during the scan.
+        requireUncompacted(from, retainedRevision());
+        mvcc.keepers().noteRead(from.revision());
+        return page;
+    }
+
+    private static void requireUncompacted(Place from, long compactRevision) {
+        if (from.revision() < compactRevision) {
+            throw Refusals.COMPACTED.asException();
+        }
     }
 
     @Override
@@ -77,7 +100,7 @@ public final class MvccHistory implements KeyHistory {
 
     @Override
     public long deletedFrom() {
-        return mvcc.removedRevision() + 1;
+        return mvcc.keepers().removedRevision() + 1;
     }
 
     @Override
@@ -164,9 +187,6 @@ public final class MvccHistory implements KeyHistory {
         }
 
         Page read(MvccView view, Place from) {
-            if (from.revision() < view.compactRevision()) {
-                throw Refusals.COMPACTED.asException();
-            }
             if (from.revision() > view.revision()) {
                 return new Page(List.of(), from, view.revision());
             }

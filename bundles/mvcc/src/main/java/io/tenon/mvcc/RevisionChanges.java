@@ -14,7 +14,7 @@ import java.util.List;
  */
 final class RevisionChanges {
     /**
-     * The heap for the list. A compaction can cancel a watcher that reads from the store, so the limit is as large as the heap allows. A single change may be
+     * The heap for the list. Events from the store are read several times, so the limit is as large as the heap allows. A single change may be
      * larger, because its entry is in memory too.
      */
     static final int MAX_LISTED_BYTES = Math.clamp(HeapBudget.WATCHERS.bytes() / 4, 4 << 20, 256 << 20);

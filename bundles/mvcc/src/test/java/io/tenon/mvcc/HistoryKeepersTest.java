@@ -31,6 +31,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HistoryKeepersTest {
 
@@ -40,6 +42,13 @@ class HistoryKeepersTest {
         final List<Long> compactions = new ArrayList<>();
         final CompletableFuture<Void> saved = new CompletableFuture<>();
         boolean followsDeletions = true;
+        /** A large revision that it has yet to read, or 0. */
+        long unreadRevision;
+
+        @Override
+        public boolean needsRevisions(long from, long to) {
+            return unreadRevision > 0 && from <= unreadRevision && unreadRevision < to;
+        }
 
         @Override
         public boolean followsDeletions() {
@@ -133,6 +142,88 @@ class HistoryKeepersTest {
         tickFor(node, 2);
         assertThrows(RefusedException.class, () -> node.past.deleted(Place.of(2), 5));
         assertEquals(List.of(), values(node.past.deleted(Place.of(6), 9)));
+    }
+
+    /** The revision 3 deletes the only key. */
+    private static MvccNode compactedAt(long revision, RecordingKeeper consumer) {
+        consumer.saved.complete(null);
+        consumer.unreadRevision = 3;
+        MvccNode node = node(consumer);
+        node.put("a", "1");
+        node.delete("a");
+        node.put("b", "1");
+        node.delete("b");
+        node.compact(CompactionRequest.newBuilder().setRevision(revision).build()).answer();
+        tickFor(node, 2);
+        return node;
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3, 4})
+    void rowsStayUntilTheConsumerHasReadThem(long revision) {
+        RecordingKeeper consumer = new RecordingKeeper();
+        MvccNode node = compactedAt(revision, consumer);
+        assertThrows(RefusedException.class, () -> node.past.read(Place.of(2), 1, 1));
+        assertEquals(2, node.past.readRetained(Place.of(2), 1, 1).revisions().getFirst().revision());
+        assertTrue(node.past.retainedBefore(MvccNode.bytes("a"), 3).isPresent());
+        consumer.unreadRevision = 0;
+        tickFor(node, 2);
+        assertTrue(node.mvcc.isAtRest());
+        assertThrows(RefusedException.class, () -> node.past.readRetained(Place.of(2), 1, 1));
+    }
+
+    @Test
+    void consumerThatDoesNotReadDelaysOneCompaction() {
+        MvccNode node = compactedAt(4, new RecordingKeeper());
+        tickFor(node, (int) HistoryKeepers.LONGEST_SAVING.toSeconds());
+        assertTrue(node.mvcc.isAtRest());
+        node.compact(CompactionRequest.newBuilder().setRevision(5).build()).answer();
+        tickFor(node, 2);
+        assertTrue(node.mvcc.isAtRest());
+    }
+
+    @Test
+    void earlierCompactionEndsWhileALaterOneWaits() {
+        RecordingKeeper consumer = new RecordingKeeper();
+        consumer.saved.complete(null);
+        consumer.unreadRevision = 450;
+        MvccNode node = MvccNode.start(new MemoryTables(), Map.of("compaction-batch-limit", "1"));
+        node.mvcc.bindKeeper(consumer);
+        LongStream.range(0, 500).forEach(_ -> node.put("a", ""));
+        var earlier = node.compact(CompactionRequest.newBuilder().setRevision(400).setPhysical(true).build());
+        tickFor(node, 1);
+        node.compact(CompactionRequest.newBuilder().setRevision(500).build()).answer();
+        tickFor(node, 20);
+        earlier.answer();
+        assertEquals(400, node.past.readRetained(Place.of(400), 1, 1).revisions().getFirst().revision());
+    }
+
+    @Test
+    void readsExtendTheWaitUpToItsLimit() {
+        MvccNode node = compactedAt(4, new RecordingKeeper());
+        for (int second = 0; second < HistoryKeepers.MAX_WAIT.toSeconds(); second += 10) {
+            node.past.readRetained(Place.of(3), 1, 1);
+            tickFor(node, 10);
+        }
+        assertTrue(node.mvcc.isAtRest());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3, 4, 5})
+    void hashOfAnEmptyKeyspaceIgnoresTheWait(long revision) {
+        RecordingKeeper consumer = new RecordingKeeper();
+        MvccNode node = compactedAt(revision, consumer);
+        int waiting = node.hashKv(5).answer().getHash();
+        consumer.unreadRevision = 0;
+        tickFor(node, 2);
+        assertEquals(node.hashKv(5).answer().getHash(), waiting);
+    }
+
+    /** A snapshot may come from a member that has removed a part of them. */
+    @Test
+    void restoredStoreRetainsNoCompactedRows() {
+        MvccNode restored = compactedAt(4, new RecordingKeeper()).restarted();
+        assertThrows(RefusedException.class, () -> restored.past.readRetained(Place.of(3), 1, 1));
     }
 
     @Test

@@ -28,7 +28,7 @@ final class CatchUp {
     private final WatcherRegistry registry;
     private final Map<Source, UnsyncedQueue> queues = new EnumMap<>(Source.class);
     /** The sources that workers read; the one that has waited longest is first. */
-    private final List<Source> workerTurns = new ArrayList<>(List.of(Source.HISTORY, Source.LOG_AND_VALUES, Source.STORED));
+    private final List<Source> workerTurns = new ArrayList<>(List.of(Source.HISTORY, Source.RETAINED, Source.LOG_AND_VALUES, Source.STORED));
     private int passesOnWorkers;
     private int lateWatchers;
 
@@ -38,7 +38,10 @@ final class CatchUp {
         LOG,
         /** On a worker: the log, and previous values. */
         LOG_AND_VALUES,
+        /** On a worker: the store, for a watcher that starts in the past. */
         HISTORY,
+        /** On a worker: the store, with the rows that a compaction has not removed yet. */
+        RETAINED,
         /** On a worker: the events that an earlier pass has left in the store. */
         STORED
     }
@@ -103,9 +106,17 @@ final class CatchUp {
     }
 
     private void enqueue(Watcher watcher) {
-        if (!watcher.stream().blocked()) {
+        if (mayBeServed(watcher)) {
             queues.get(source(watcher)).add(watcher);
         }
+    }
+
+    /**
+     * A watcher between the outer keys of a large revision may have no event in it. It learns that without its client, so that it does not depend on the rows
+     * while the stream is blocked.
+     */
+    private boolean mayBeServed(Watcher watcher) {
+        return !watcher.stream().blocked() || source(watcher) == Source.RETAINED && past.log().find(watcher.cursor()).isPresent();
     }
 
     /** A watcher that starts in the past is checked against the compact revision first, so its first piece is read from history. */
@@ -113,8 +124,11 @@ final class CatchUp {
         if (watcher.stored().isPresent()) {
             return Source.STORED;
         }
-        if (watcher.historic() || past.log().find(watcher.cursor()).filter(logged -> !logged.lacksChangesOf(watcher.range())).isEmpty()) {
+        if (watcher.historic()) {
             return Source.HISTORY;
+        }
+        if (past.log().find(watcher.cursor()).filter(logged -> !logged.lacksChangesOf(watcher.range())).isEmpty()) {
+            return Source.RETAINED;
         }
         return watcher.spec().has(Trait.PREVIOUS) ? Source.LOG_AND_VALUES : Source.LOG;
     }
@@ -159,6 +173,7 @@ final class CatchUp {
                 yield () -> pass.readLog(end);
             }
             case HISTORY -> new HistoryPass(past, group)::readHistory;
+            case RETAINED -> new HistoryPass(past, group)::readRetained;
             case STORED -> new StoredPass(past, group)::read;
         };
     }
@@ -171,7 +186,7 @@ final class CatchUp {
             for (Watcher watcher : queue.take()) {
                 if (source(watcher) != source) {
                     enqueue(watcher);
-                } else if (!watcher.stream().blocked()) {
+                } else if (mayBeServed(watcher)) {
                     watcher.place(Place.IN_PASS);
                     group.add(watcher);
                 }

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 
@@ -29,6 +30,8 @@ final class ClientStream {
     /** For each progress request that is not answered yet, the revision that was current when it came. */
     private final Queue<Long> progressTargets = new ArrayDeque<>(2);
     private boolean blocked;
+    /** The revision whose events the sink is reading from the store. The stream is blocked meanwhile. */
+    private OptionalLong sendingRevision = OptionalLong.empty();
     /** The highest revision in the header of a sent response. */
     private long sentRevision;
     private Optional<ProgressTimer.Due> clock = Optional.empty();
@@ -116,8 +119,13 @@ final class ClientStream {
         blocked = true;
         if (sent) {
             noteSent(reply.header().getRevision());
+            sendingRevision = OptionalLong.of(events.from().revision());
         }
         return sent;
+    }
+
+    OptionalLong sendingRevision() {
+        return sendingRevision;
     }
 
     /** The client may have seen this revision. */
@@ -141,6 +149,7 @@ final class ClientStream {
     /** The client reads again: sends the pending responses, in order, until it is blocked again. */
     void unblock() {
         blocked = false;
+        sendingRevision = OptionalLong.empty();
         while (!blocked && !pending.isEmpty()) {
             send(pending.remove());
         }

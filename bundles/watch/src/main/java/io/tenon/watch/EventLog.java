@@ -4,6 +4,7 @@ import io.tenon.spi.state.Change;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
@@ -20,6 +21,7 @@ final class EventLog {
     private final int mask;
     private final long mostBytes;
     private final AtomicInteger readers = new AtomicInteger();
+    private final AtomicLong newestLargeRevision = new AtomicLong();
     private volatile long published;
     private volatile long released;
 
@@ -73,6 +75,9 @@ final class EventLog {
     /** Keeps a revision even if there are no watchers. Called on the apply loop. */
     void append(LoggedRevision logged) {
         long revision = logged.revision();
+        if (logged.isOnlyInStore() || logged.sizeBytes() > WatchLimits.MAX_EVENT_BYTES) {
+            noteLarge(revision);
+        }
         if (revision != next) {
             // Changes were skipped while there were no watchers, or the keyspace came from a snapshot.
             drop(Integer.MAX_VALUE);
@@ -85,6 +90,16 @@ final class EventLog {
         places.setRelease((int) revision & mask, logged);
         keptBytes += logged.sizeBytes();
         next = revision + 1;
+    }
+
+    /** Watchers may have to read this revision from the store, because of its size. Thread-safe. */
+    void noteLarge(long revision) {
+        newestLargeRevision.accumulateAndGet(revision, Math::max);
+    }
+
+    /** 0 if there was none. */
+    long newestLargeRevision() {
+        return newestLargeRevision.get();
     }
 
     private void drop(int most) {

@@ -14,6 +14,7 @@ import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -122,18 +123,32 @@ final class HistoryPass {
         return new PassOutcome(members.stream().map(member -> member.found(nextRevision)).toList(), current, compactRevision);
     }
 
+    /** One of the methods of {@link KeyHistory} that read a page. */
+    private interface PageSource {
+        KeyHistory.Page read(Place from, int maxRevisions, long maxBytes);
+    }
+
     /** Reads history. Blocks, so only workers call it. */
     PassOutcome readHistory() {
+        return readStore(past.history()::compactRevision, past.history()::read);
+    }
+
+    /** As {@link #readHistory}, but a revision counts as compacted only when the removal of its rows has begun. */
+    PassOutcome readRetained() {
+        return readStore(past.history()::retainedRevision, past.history()::readRetained);
+    }
+
+    private PassOutcome readStore(LongSupplier firstReadable, PageSource pages) {
         while (true) {
             long before = compactRevision;
-            compactRevision = past.history().compactRevision();
+            compactRevision = firstReadable.getAsLong();
             long from = firstCursor();
             if (from == Long.MAX_VALUE) {
                 return outcome(0, past.history().revision());
             }
             KeyHistory.Page page;
             try {
-                page = read(Place.of(from), WatchLimits.MOST_PASS_REVISIONS);
+                page = read(pages, Place.of(from), WatchLimits.MOST_PASS_REVISIONS);
             } catch (RefusedException e) {
                 // A compaction came between the two reads: read again. Any other refusal is retried later.
                 if (!e.refusal().equals(Refusals.COMPACTED) || compactRevision == before) {
@@ -142,12 +157,12 @@ final class HistoryPass {
                 continue;
             }
             members.stream().filter(this::live).forEach(index::add);
-            return matchFrom(page);
+            return matchFrom(page, pages);
         }
     }
 
-    private KeyHistory.Page read(Place from, int maxRevisions) {
-        KeyHistory.Page page = past.history().read(from, maxRevisions, WatchLimits.MOST_PASS_BYTES);
+    private static KeyHistory.Page read(PageSource pages, Place from, int maxRevisions) {
+        KeyHistory.Page page = pages.read(from, maxRevisions, WatchLimits.MOST_PASS_BYTES);
         if (page.current() < from.revision()) {
             // Readers do not see this revision yet, although it was published: the keyspace is being replaced.
             throw Refusals.FUTURE_REVISION.asException();
@@ -156,9 +171,9 @@ final class HistoryPass {
     }
 
     /** Matches a page, and the rest of the revision within which it ends. */
-    private PassOutcome matchFrom(KeyHistory.Page first) {
+    private PassOutcome matchFrom(KeyHistory.Page first, PageSource pages) {
         long revision = 0;
-        for (KeyHistory.Page page = first; ; page = read(page.next(), 1)) {
+        for (KeyHistory.Page page = first; ; page = read(pages, page.next(), 1)) {
             List<LoggedRevision> runs = page.revisions().stream().map(run -> new LoggedRevision(run.revision(), run.changes())).toList();
             readAhead(runs.stream());
             for (int i = 0; i < runs.size(); i++) {
@@ -262,8 +277,8 @@ final class HistoryPass {
 
         private List<ByteString> withPrevious() {
             if (withPrevious.isEmpty()) {
-                Optional<ByteString> before = readAhead.containsKey(change) ? readAhead.remove(change)
-                        : past.blockingTasks().shortReads().timed(() -> past.history().valueBefore(change.key(), revision));
+                Optional<ByteString> before = revision <= compactRevision ? Optional.empty() : readAhead.containsKey(change) ? readAhead.remove(change)
+                        : past.blockingTasks().shortReads().timed(() -> past.history().retainedBefore(change.key(), revision));
                 int valueBytes = before.map(ByteString::size).orElse(0);
                 previousBytes += valueBytes;
                 heldBytes += valueBytes;

@@ -39,7 +39,8 @@ final class PrevKvLookup {
         Optional<UnreadValue> taken = take(result);
         taken.ifPresent(next -> {
             try {
-                Optional<ByteString> value = past.blockingTasks().shortReads().timed(() -> past.history().valueBeforeNow(next.change.key(), next.revision));
+                Optional<ByteString> value = past.blockingTasks().shortReads()
+                        .timed(() -> past.history().retainedBeforeNow(next.change.key(), next.revision));
                 readBytes.addAndGet(value.map(ByteString::size).orElse(0));
                 result.complete(value);
             } catch (RuntimeException | Error failure) {

@@ -28,7 +28,7 @@ final class StoredPass {
     }
 
     PassOutcome read() {
-        long compactRevision = past.history().compactRevision();
+        long compactRevision = past.history().retainedRevision();
         List<Found> found = new ArrayList<>();
         for (Member member : members) {
             long revision = member.stored.from().revision();

@@ -115,7 +115,7 @@ class SyncedWatchers {
             return fallBehind(upTo);
         }
         if (!ready(revision, upTo)) {
-            return isTooLarge(revision) ? fallBehind(upTo) : 0;
+            return isTooLarge(revision) ? fallBehindAt(revision, upTo) : 0;
         }
         if (revision.isOnlyInStore()) {
             List<Watcher> behind = takeOut(watcher -> revision.lacksChangesOf(watcher.range()));
@@ -124,7 +124,7 @@ class SyncedWatchers {
             return 1 + behind.size();
         }
         if (!collect(revision)) {
-            return fallBehind(upTo);
+            return fallBehindAt(revision, upTo);
         }
         int sent = touched.size();
         send(revision.revision());
@@ -186,6 +186,11 @@ class SyncedWatchers {
                 index.add(watcher);
             }
         }
+    }
+
+    private int fallBehindAt(LoggedRevision tooLarge, long upTo) {
+        log.noteLarge(tooLarge.revision());
+        return fallBehind(upTo);
     }
 
     /** The next revision is too large, or the log does not reach back to it, after a long pause or a snapshot: all watchers read history. */

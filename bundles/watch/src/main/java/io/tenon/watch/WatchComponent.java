@@ -85,6 +85,15 @@ public final class WatchComponent implements WatchEngine, EventPort, MetricSourc
     }
 
     @Override
+    public boolean needsRevisions(long from, long to) {
+        boolean mayNeed = !streams.isEmpty() && shard.compaction().ask(new WaitingCompaction.Revisions(from, to));
+        if (mayNeed) {
+            handle.wake();
+        }
+        return mayNeed;
+    }
+
+    @Override
     public void open(long stream, WatchSink sink) {
         streams.put(stream, new ClientStream(stream, sink));
     }

@@ -9,6 +9,7 @@ import io.tenon.api.loop.Loop;
 import io.tenon.api.watch.WatchReply;
 import io.tenon.api.watch.WatchersNow;
 import io.tenon.api.watch.WatchersNow.State;
+import io.tenon.watch.WaitingCompaction.Revisions;
 import io.tenon.wire.etcdserverpb.WatchCancelRequest;
 import io.tenon.wire.etcdserverpb.WatchCreateRequest;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * The loop that owns streams and their watchers. A stream stays in its shard, so shards share only the {@link EventLog}.
@@ -37,6 +39,8 @@ final class WatchShard implements Loop {
     /** Streams to end: the queue was full for a request, or too many responses are pending. */
     private final ConcurrentLinkedQueue<ClientStream> overflown = new ConcurrentLinkedQueue<>();
     private final Map<Long, ClientStream> streams = new LinkedHashMap<>();
+    private final WaitingCompaction compaction = new WaitingCompaction();
+    private final Predicate<Revisions> needs = this::needs;
     private boolean started;
     private boolean readingRevision;
     /** Readers saw at least this revision when the shard started; 0 before that. */
@@ -60,6 +64,10 @@ final class WatchShard implements Loop {
 
     WatchCounts counts() {
         return replies.counts();
+    }
+
+    WaitingCompaction compaction() {
+        return compaction;
     }
 
     void onWork(Runnable wake) {
@@ -115,7 +123,21 @@ final class WatchShard implements Loop {
         endOverflown();
         work += watchers.step();
         progress.step();
+        compaction.answer(needs);
         return work + timer.step(now);
+    }
+
+    /**
+     * A compaction waits for the watchers that have yet to get a large revision, because etcd would hold its events in memory. It does not wait for a client
+     * that is merely slow, nor for a watcher that has just begun in the past.
+     */
+    private boolean needs(Revisions revisions) {
+        if (watchers.delivered() + 1 < revisions.to()) {
+            return true;
+        }
+        long largeRevision = log.newestLargeRevision();
+        return streams.values().stream().anyMatch(stream -> stream.sendingRevision().stream().anyMatch(revisions::contains)
+                || stream.late().stream().anyMatch(late -> !late.historic() && late.cursor() <= largeRevision && revisions.contains(late.cursor())));
     }
 
     @Override

@@ -115,9 +115,14 @@ final class WatcherRegistry {
         long published = log.published();
         int work = plain.deliver(published) + previous.deliver(published) + catchUp.step();
         if (catchUp.isEmpty()) {
-            log.release(Math.min(plain.delivered(), previous.delivered()));
+            log.release(delivered());
         }
         return work;
+    }
+
+    /** All synced watchers have the events up to this revision. */
+    long delivered() {
+        return Math.min(plain.delivered(), previous.delivered());
     }
 
     /** Advances groups without watchers to a revision. */
@@ -128,6 +133,7 @@ final class WatcherRegistry {
 
     /** Puts a watcher that is nowhere and has all events below this revision into its group, or behind it. */
     void settle(Watcher watcher, long nextRevision) {
+        watcher.stored().ifPresent(events -> log.noteLarge(events.from().revision()));
         if (watcher.stored().isPresent() || !watcher.group().admit(watcher, nextRevision)) {
             watcher.place(Place.NOWHERE, nextRevision);
             catchUp.add(watcher);

@@ -20,6 +20,7 @@ final class FakeKeyspace implements KeyHistory {
     private final Map<ByteString, TreeMap<Long, Optional<KeyValue>>> values = new HashMap<>();
     private long published = FIRST;
     private long compacted = -1;
+    private long removed = -1;
     private boolean away;
     private int reads;
     private int lookups;
@@ -94,6 +95,12 @@ final class FakeKeyspace implements KeyHistory {
     }
 
     void compact(long revision) {
+        schedule(revision);
+        removed = revision;
+    }
+
+    /** A compaction whose rows are still there. */
+    void schedule(long revision) {
         compacted = revision;
     }
 
@@ -140,10 +147,25 @@ final class FakeKeyspace implements KeyHistory {
     }
 
     @Override
+    public long retainedRevision() {
+        checkHere();
+        return removed;
+    }
+
+    @Override
     public Page read(Place from, int mostRevisions, long mostBytes) {
+        return read(from, mostRevisions, mostBytes, compacted);
+    }
+
+    @Override
+    public Page readRetained(Place from, int maxRevisions, long maxBytes) {
+        return read(from, maxRevisions, maxBytes, removed);
+    }
+
+    private Page read(Place from, int mostRevisions, long mostBytes, long firstReadable) {
         checkHere();
         reads++;
-        if (from.revision() < compacted) {
+        if (from.revision() < firstReadable) {
             throw Refusals.COMPACTED.asException();
         }
         long end = Math.min(published + 1, Math.max(from.revision(), FIRST + 1) + mostRevisions);
@@ -168,9 +190,14 @@ final class FakeKeyspace implements KeyHistory {
 
     @Override
     public Optional<ByteString> valueBefore(ByteString key, long revision) {
+        return retainedBefore(key, revision).filter(_ -> revision > compacted);
+    }
+
+    @Override
+    public Optional<ByteString> retainedBefore(ByteString key, long revision) {
         checkHere();
         lookups++;
-        return revision - 1 < compacted ? Optional.empty() : before(key, revision).map(KeyValue::toByteString);
+        return revision - 1 < removed ? Optional.empty() : before(key, revision).map(KeyValue::toByteString);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.tenon.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -80,6 +81,30 @@ class LargeRevisionTest {
         world.settle();
     }
 
+    /** A put and a compaction of its revision. */
+    private void scheduleCompaction() {
+        world.put("z", "");
+        world.keyspace.schedule(world.keyspace.visible());
+    }
+
+    /** Asks at two ticks, between which the engine works. */
+    private boolean compactionWaits() {
+        world.engine().needsRevisions(world.keyspace.retainedRevision(), world.keyspace.compacted() + 1);
+        world.settle();
+        return world.engine().needsRevisions(world.keyspace.retainedRevision(), world.keyspace.compacted() + 1);
+    }
+
+    private void resume(long stream) {
+        sink.slow(false);
+        world.engine().writable(stream);
+        world.settle();
+    }
+
+    private static void assertAllValues(List<WatchReply> replies) {
+        assertEquals(KEYS, replies.stream().flatMap(reply -> WatchHarness.response(reply).getEventsList().stream())
+                .filter(event -> event.getPrevKv().getValue().size() == VALUE.length()).count());
+    }
+
     private static int count(List<WatchReply> replies) {
         return replies.stream().mapToInt(reply -> reply.events().size()).sum();
     }
@@ -132,6 +157,104 @@ class LargeRevisionTest {
             assertTrue(reply.events().size() < MAX_EVENT_BYTES / VALUE.length());
             assertTrue(WatchHarness.response(reply).getEventsList().stream().allMatch(event -> event.getPrevKv().getValue().size() == VALUE.length()));
         }
+    }
+
+    @Test
+    void compactionBeforeTheFirstPassLosesNoEvent() {
+        watch(sink, "k", "l");
+        world.commit(IntStream.range(0, KEYS).mapToObj(number -> Op.delete(key(number))).toArray(Op[]::new));
+        scheduleCompaction();
+        assertTrue(world.engine().needsRevisions(-1, world.keyspace.compacted() + 1));
+        world.settle();
+        assertFalse(compactionWaits());
+        assertAllValues(sink.take());
+    }
+
+    @Test
+    void compactionWaitsBetweenFragments() {
+        long stream = watch(sink, "k", "l");
+        sink.slow(true);
+        deleteAll();
+        scheduleCompaction();
+        assertTrue(compactionWaits());
+        resume(stream);
+        assertFalse(compactionWaits());
+        assertAllValues(sink.take());
+    }
+
+    @Test
+    void compactionWaitsForAWatcherThatWasLateBefore() {
+        long stream = watch(sink, "j", "l");
+        sink.slow(true);
+        world.put("j", "");
+        world.put("j", "");
+        world.settle();
+        deleteAll();
+        scheduleCompaction();
+        assertTrue(compactionWaits());
+        resume(stream);
+        assertAllValues(sink.take());
+    }
+
+    @Test
+    void compactionWaitsWhileTheSinkReadsTheStore() {
+        ReadingSink reading = new ReadingSink();
+        long stream = watch(reading, "k", "l");
+        deleteAll();
+        scheduleCompaction();
+        assertTrue(compactionWaits());
+        List<ByteString> events = new ArrayList<>();
+        reading.stored.getFirst().read(world.keyspace).forEachRemaining(events::add);
+        assertEquals(KEYS, events.size());
+        world.engine().writable(stream);
+        assertFalse(compactionWaits());
+    }
+
+    @Test
+    void stalledClientDelaysOnlyOneCompaction() {
+        watch(sink, "k", "l");
+        sink.slow(true);
+        deleteAll();
+        scheduleCompaction();
+        world.keyspace.compact(world.keyspace.visible());
+        scheduleCompaction();
+        assertFalse(compactionWaits());
+    }
+
+    @Test
+    void compactionDoesNotWaitForSmallRevisions() {
+        watch(sink, "j", "l");
+        sink.slow(true);
+        world.put("j", "");
+        world.put("j", "");
+        scheduleCompaction();
+        assertFalse(compactionWaits());
+    }
+
+    @Test
+    void blockedWatcherBetweenTheOuterKeysNeedsNoRows() {
+        long stream = watch(sink, key(5) + "-", "");
+        world.create(stream, "a", more -> more);
+        world.settle();
+        sink.slow(true);
+        world.put("a", "");
+        deleteAll();
+        scheduleCompaction();
+        assertFalse(compactionWaits());
+        world.keyspace.compact(world.keyspace.visible());
+        sink.take();
+        world.put(key(5) + "-", "");
+        resume(stream);
+        assertEquals(List.of(WatchReply.Kind.EVENTS), sink.take().stream().map(WatchReply::kind).toList());
+    }
+
+    @Test
+    void newWatcherIsCancelledWhileTheRowsAreRetained() {
+        deleteAll();
+        scheduleCompaction();
+        world.create(world.open(sink), key(0), more -> more.setStartRevision(world.keyspace.visible() - 1));
+        world.settle();
+        assertEquals(world.keyspace.compacted(), sink.take().getLast().compactRevision());
     }
 
     @Test

@@ -122,12 +122,12 @@ class LargeDeleteIT {
         }
     }
 
-    /** One client pauses, and a compaction removes the values that it has not read yet. */
+    /** One client pauses, and a compaction ends its wait and removes the values that the client has not read yet. */
     @Test
     void jsonClientsGetALargeDeletion() throws Exception {
         int keys = 24;
         try (TenonServer server = TenonServer.startWith(Map.of("TENON_HEAP", HEAP_MIB + "m"), folder.resolve("data"));
-                EtcdClient client = new EtcdClient(server)) {
+                EtcdClient client = new EtcdClient(server); RawCalls calls = new RawCalls(server.endpoint(), CALL_TIMEOUT)) {
             long revision = putAndDelete(client, keys);
             String create = "{\"create_request\":{\"key\":\"AA==\",\"range_end\":\"AA==\",\"prev_kv\":true,\"start_revision\":" + revision + "}}";
             Socket pausing = connect(server);
@@ -137,7 +137,8 @@ class LargeDeleteIT {
                 assertEquals(keys, events(reading).stream().filter(event -> event.getAsJsonObject().has("prev_kv")).count());
                 assertEquals(List.of(), events(paused));
                 Await.until("the events are being sent", () -> pausing.getInputStream().available() > 0);
-                client.ok("KV/Compact", CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
+                ok(server, calls.call("KV/Compact", CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build(), ""));
+                server.awaitPrinted("a compaction has waited too long for a watcher");
                 assertEquals(keys, events(paused).size());
                 client.putOk("after", VALUE);
                 assertEquals(1, events(paused).size());

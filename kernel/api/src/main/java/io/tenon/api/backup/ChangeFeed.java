@@ -2,6 +2,7 @@ package io.tenon.api.backup;
 
 import io.tenon.api.Reply;
 import io.tenon.api.cluster.NodeIdentity;
+import io.tenon.spi.state.RevisionConsumer;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.RowDigest;
@@ -13,10 +14,10 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * The rows that applied entries have written, in the order of the log, for one reader. The kernel keeps them in memory from the start of the node if {@code
  * --tenon-backup-url} is set, until the reader releases them. The oldest are dropped at a limit, so a slow reader never delays an entry. Rows that a compaction
- * removes are not reported. Thread-safe; no method blocks. See ADR 51.
+ * removes are not reported. It needs the revisions of unreleased entries whose rows are only in the store. Thread-safe; no method blocks. See ADR 51.
  */
 @ProviderType
-public interface ChangeFeed {
+public interface ChangeFeed extends RevisionConsumer {
 
     /** Empty until the node applies entries, and if the flag is not set. */
     Optional<Backlog> backlog();

@@ -24,17 +24,27 @@ public interface KeyHistory {
      */
     Page read(Place from, int mostRevisions, long mostBytes);
 
+    /** The rows of this revision and of later ones are still there. It is below {@link #compactRevision} while a compaction waits for their consumers. */
+    default long retainedRevision() {
+        return compactRevision();
+    }
+
+    /** As {@link #read}, with {@link #retainedRevision} in the place of the compact revision. A call shows a waiting compaction that its consumers progress. */
+    default Page readRetained(Place from, int maxRevisions, long maxBytes) {
+        return read(from, maxRevisions, maxBytes);
+    }
+
     /** The encoded KeyValue of a key as it was before a revision, if there was one and it is not compacted. */
     Optional<ByteString> valueBefore(ByteString key, long revision);
 
     /**
-     * As {@link #valueBefore}, but it does not wait for a keyspace that is being replaced. A loop may call it while {@link io.tenon.api.loop.ShortReads} are
-     * fast.
+     * As {@link #retainedBefore}, but it does not wait for a keyspace that is being replaced. A loop may call it while
+     * {@link io.tenon.api.loop.ShortReads} are fast.
      *
      * @throws io.tenon.api.RefusedException there is no keyspace at the moment
      */
-    default Optional<ByteString> valueBeforeNow(ByteString key, long revision) {
-        return valueBefore(key, revision);
+    default Optional<ByteString> retainedBeforeNow(ByteString key, long revision) {
+        return retainedBefore(key, revision);
     }
 
     /** As {@link #valueBefore}, but also reads what a compaction is about to remove, and what it has kept. The revision may be in the future. */

@@ -8,6 +8,7 @@ public interface StoreReadingSink extends WatchSink {
 
     /**
      * Offers a response whose events the sink reads itself. Whatever the result, the engine sends no more before {@link WatchStream#writable()}.
+     * Compactions wait for that call, for a limited time.
      *
      * @param reply without events
      * @return false if the sink has no memory for it now

@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /**
  * Events of one watcher in one revision that are not held in memory, but read from the store when they are sent (ADR 100). Rows are never rewritten, so each
- * reading finds the same events. Only their previous values may disappear, when that revision is compacted.
+ * reading finds the same events. Only their previous values may disappear, when a compaction of that revision no longer waits for them.
  *
  * @param selection its key, range end, filters and {@code prev_kv} say which changes are events, and what these contain
  * @param from      not after the first event
@@ -101,7 +101,7 @@ public record StoredEvents(WatchCreateRequest selection, Place from, long count)
         }
 
         private KeyHistory.Page readPage() {
-            KeyHistory.Page page = history.read(new Place(revision, sub), 1, PAGE_BYTES);
+            KeyHistory.Page page = history.readRetained(new Place(revision, sub), 1, PAGE_BYTES);
             if (page.current() < revision) {
                 // The revision was announced, but the keyspace is being replaced.
                 throw Refusals.FUTURE_REVISION.asException();

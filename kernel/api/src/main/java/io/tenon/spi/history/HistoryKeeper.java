@@ -1,6 +1,7 @@
 package io.tenon.spi.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.spi.state.RevisionConsumer;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ConsumerType;
@@ -11,7 +12,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  * is not called again.
  */
 @ConsumerType
-public interface HistoryKeeper {
+public interface HistoryKeeper extends RevisionConsumer {
     /**
      * The folder for the files of keepers, relative to the data directory. They describe revisions of the member's store, so a start that sets the store
      * aside moves this folder with it, also if no keeper is installed.

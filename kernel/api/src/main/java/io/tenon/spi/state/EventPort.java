@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 
 /** Passes changes on to watchers. Called on the apply loop; returns at once and never throws. */
-public interface EventPort {
+public interface EventPort extends RevisionConsumer {
 
     /** The changes of one revision, in order of their sub-revision. */
     void changed(long revision, List<Change> changes);

@@ -23,7 +23,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -97,6 +99,31 @@ class ContinuousBackupIT {
         assertEquals("deleted", client.get("/gone/one").getKvs(0).getValue().toStringUtf8());
         assertContains("the backup begins later", server.shell().run("restore /app/ --at \"yesterday 14:02\"").output());
         assertTrue(server.shell().run("backup save").ok().matches("(?s)saved a base at revision \\d+, and saved the snapshot .*\\.db\\s*"));
+    }
+
+    /** The keys of the deletion take more than the buffer, and the target fails until after the compaction. */
+    @Test
+    void compactionAfterALargeDeletionLeavesNoGap() throws Exception {
+        try (TenonServer server = TenonServer.startWith(Map.of("TENON_HEAP", "128m"), folder.resolve("node"), "--tenon-backup-url=" + target(),
+                BackupView.SHORT_DELAY, "--tenon-recycle-bin-age=0s"); EtcdClient client = new EtcdClient(server)) {
+            long revision = 0;
+            for (int key = 0; key < 1500; key++) {
+                revision = client.putOk("/long/" + key + "k".repeat(16_000), ByteString.EMPTY);
+            }
+            BackupView.await(server, revision);
+            Path away = Files.move(target(), folder.resolve("away"));
+            Files.createFile(target());
+            Etcdctl.ok(server.endpoint(), "del", "--prefix", "/long/");
+            long last = client.putOk("/other", ByteString.EMPTY);
+            Etcdctl.ok(server.endpoint(), "compact", Long.toString(last));
+            Thread.sleep(Duration.ofSeconds(2));
+            Files.delete(target());
+            Files.move(away, target());
+            BackupView view = BackupView.await(server, last);
+            assertEquals(0, view.gaps(), view::toString);
+            assertTrue(view.firstRevision() <= revision, view::toString);
+            server.awaitPrinted("finished scheduled compaction");
+        }
     }
 
     @Test

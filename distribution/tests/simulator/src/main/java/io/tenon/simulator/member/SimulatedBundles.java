@@ -190,6 +190,21 @@ final class SimulatedBundles implements DeployedProviders {
         }
 
         @Override
+        public long retainedRevision() {
+            return past().retainedRevision();
+        }
+
+        @Override
+        public Page readRetained(Place from, int maxRevisions, long maxBytes) {
+            return past().readRetained(from, maxRevisions, maxBytes);
+        }
+
+        @Override
+        public Optional<ByteString> retainedBefore(ByteString key, long revision) {
+            return past().retainedBefore(key, revision);
+        }
+
+        @Override
         public Optional<ByteString> valueBefore(ByteString key, long revision) {
             return past().valueBefore(key, revision);
         }

@@ -51,6 +51,11 @@ public final class ChangeFeedService implements ChangeFeed {
     }
 
     @Override
+    public boolean needsRevisions(long from, long to) {
+        return changes().needsRevisions(from, to);
+    }
+
+    @Override
     public void release(long index) {
         changes().release(index);
     }

@@ -18,10 +18,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -57,8 +59,8 @@ public final class ChangeBuffer {
     private volatile Optional<Recorded> start = Optional.empty();
     /** Written after the entry was added. */
     private volatile LogMark applied = LogMark.ZERO;
-    /** The last entry whose rows of the keyspace are only in the store. */
-    private volatile long lastLargeIndex;
+    /** The revisions of those {@link #entries} whose rows of the keyspace are only in the store. */
+    private final NavigableSet<Long> storedRevisions = new ConcurrentSkipListSet<>();
     private volatile long releasedRevision;
     private volatile long compactedRevision;
     private volatile long savedCompactedRevision;
@@ -149,6 +151,7 @@ public final class ChangeBuffer {
         synchronized (this) {
             start = Optional.of(new Recorded(new Entry(mark.index(), mark.term(), revision, nowMillis, List.of()), Optional.empty(), 0));
             entries.clear();
+            storedRevisions.clear();
             sizeBytes.set(0);
         }
         applied = mark;
@@ -216,7 +219,7 @@ public final class ChangeBuffer {
         if (!rows.isEmpty() || skippedRows > 0) {
             long storedKeyRows = skippedRows > 0 ? leaveKeyRowsInStore() : 0;
             if (storedKeyRows > 0) {
-                lastLargeIndex = mark.index();
+                storedRevisions.add(revision);
             }
             Entry entry = new Entry(mark.index(), mark.term(), revision, wallMillis.getAsLong(), List.copyOf(rows), storedKeyRows);
             entries.put(mark.index(), new Recorded(entry, anchorRow, ENTRY_BYTES + rowsBytes));
@@ -276,6 +279,9 @@ public final class ChangeBuffer {
         }
         start = Optional.of(oldest.getValue().withoutRows());
         entries.remove(oldest.getKey());
+        if (oldest.getValue().entry.storedKeyRows() > 0) {
+            storedRevisions.remove(oldest.getValue().entry.revision());
+        }
         sizeBytes.addAndGet(-oldest.getValue().sizeBytes);
         return true;
     }
@@ -286,6 +292,11 @@ public final class ChangeBuffer {
      */
     boolean isBehindCompaction() {
         return compactedRevision > Math.max(releasedRevision, savedCompactedRevision);
+    }
+
+    /** True if an unreleased entry has a revision in {@code [from, to)} whose rows are only in the store. */
+    public boolean needsRevisions(long from, long to) {
+        return !storedRevisions.subSet(from, to).isEmpty();
     }
 
     /** All rows so far go to the engine, so waiting for their compaction would be of no use. */
@@ -323,7 +334,7 @@ public final class ChangeBuffer {
                     : (last == null || last.getKey() < begin.index() ? first : last.getValue()).at(mark.index(), mark.term());
             long bytes = sizeBytes.get();
             return new Backlog(node, begin, end, bytes, oldest == null ? 0 : oldest.getValue().entry.epochMillis(),
-                    bytes > maxBytes / 2 || isBehindCompaction() || lastLargeIndex > begin.index());
+                    bytes > maxBytes / 2 || isBehindCompaction() || !storedRevisions.isEmpty());
         });
     }
 

@@ -156,8 +156,10 @@ class ChangeBufferTest {
         assertEquals(50_020, entry.storedKeyRows());
         assertEquals(List.of(Bucket.LEASE), entry.rows().stream().map(ChangeFeed.Row::bucket).toList());
         assertTrue(buffer.backlog().orElseThrow().isUrgent());
+        assertEquals(List.of(false, true, false), List.of(buffer.needsRevisions(-1, 101), buffer.needsRevisions(101, 102), buffer.needsRevisions(102, 200)));
         buffer.release(11);
         assertFalse(buffer.backlog().orElseThrow().isUrgent());
+        assertFalse(buffer.needsRevisions(-1, 200));
     }
 
     @Test

@@ -228,13 +228,23 @@ public final class Slots {
         }
 
         @Override
+        public long retainedRevision() {
+            return slotQueue.await().retainedRevision();
+        }
+
+        @Override
+        public Page readRetained(Place from, int maxRevisions, long maxBytes) {
+            return slotQueue.await().readRetained(from, maxRevisions, maxBytes);
+        }
+
+        @Override
         public Optional<ByteString> valueBefore(ByteString key, long revision) {
             return slotQueue.await().valueBefore(key, revision);
         }
 
         @Override
-        public Optional<ByteString> valueBeforeNow(ByteString key, long revision) {
-            return slotQueue.provider().orElseThrow(Refusals.SERVER_STOPPED::asException).valueBefore(key, revision);
+        public Optional<ByteString> retainedBeforeNow(ByteString key, long revision) {
+            return slotQueue.provider().orElseThrow(Refusals.SERVER_STOPPED::asException).retainedBefore(key, revision);
         }
 
         @Override
