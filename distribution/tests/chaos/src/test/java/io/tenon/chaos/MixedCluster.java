@@ -48,10 +48,15 @@ final class MixedCluster implements AutoCloseable {
 
     /** Starts these members; clients do nothing yet. */
     static MixedCluster start(Path folder, List<String> flags, ServerKind... kinds) {
+        return start(folder, flags, Map.of(), kinds);
+    }
+
+    /** @param environment further variables for each member */
+    static MixedCluster start(Path folder, List<String> flags, Map<String, String> environment, ServerKind... kinds) {
         RequiredPrograms.require(List.of(kinds));
         ProcessCluster cluster = new ProcessCluster(folder, flags, new PlainDisks(PlainDisks.FirstDisk.LIKE_OTHERS), new DirectNetwork());
         try {
-            cluster.start(List.of(kinds));
+            cluster.start(List.of(kinds), environment);
             return new MixedCluster(cluster);
         } catch (RuntimeException | Error failure) {
             cluster.close();

@@ -43,9 +43,9 @@ public final class MemberProcess extends ServerProcess {
      */
     public record Setup(List<String> command, Map<String, String> environment, String peerUrl, MemberClient client) {
         /** The program of this kind with the tested version, without TLS. */
-        static Setup plain(ServerKind kind, ServerAddresses addresses) {
+        static Setup plain(ServerKind kind, ServerAddresses addresses, Map<String, String> environment) {
             List<String> version = kind == ServerKind.TENON ? EtcdVersion.tested().tenonFlags() : List.of();
-            return new Setup(Stream.of(List.of(kind.requireProgram().toString()), addresses.flags(), version).flatMap(List::stream).toList(), Map.of(),
+            return new Setup(Stream.of(List.of(kind.requireProgram().toString()), addresses.flags(), version).flatMap(List::stream).toList(), environment,
                     addresses.peerUrl(), new MemberClient(addresses.endpoint()));
         }
 

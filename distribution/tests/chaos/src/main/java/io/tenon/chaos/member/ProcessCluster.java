@@ -79,15 +79,20 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Starts these members as a new cluster and waits until all of them serve. */
     public void start(List<ServerKind> kinds) {
-        List<MemberProcess> first = kinds.stream().map(this::place).toList();
+        start(kinds, Map.of());
+    }
+
+    /** @param environment further variables for each of these members */
+    public void start(List<ServerKind> kinds, Map<String, String> environment) {
+        List<MemberProcess> first = kinds.stream().map(kind -> place(kind, environment)).toList();
         for (MemberProcess member : first) {
             member.launch(flags(first, "new"));
         }
         awaitServing();
     }
 
-    private MemberProcess place(ServerKind kind) {
-        return place(kind, (_, addresses) -> MemberProcess.Setup.plain(kind, addresses));
+    private MemberProcess place(ServerKind kind, Map<String, String> environment) {
+        return place(kind, (_, addresses) -> MemberProcess.Setup.plain(kind, addresses, environment));
     }
 
     /**
@@ -120,7 +125,7 @@ public final class ProcessCluster implements AutoCloseable {
     /** Adds a member through the API of another, starts it, and waits until it serves. */
     public MemberProcess add(ServerKind kind, Role role) {
         MemberAddRequest.Builder request = MemberAddRequest.newBuilder().setIsLearner(role == Role.LEARNER);
-        MemberProcess member = place(kind);
+        MemberProcess member = place(kind, Map.of());
         try {
             retried("member add", via -> via.client().call(EtcdMethod.ADD, request.clearPeerURLs().addPeerURLs(member.peerUrl()).build(), CALL_MILLIS),
                     () -> listed(member).isPresent());
