@@ -68,6 +68,8 @@ class FullHeapIT {
     private static final ByteString BETWEEN = copyFromUtf8("k/8-");
     private static final String ROLLED_BACK = "removed the rows of an interrupted commit";
     private static final long CALL_MILLIS = 90_000;
+    /** The timeout that the manual gives. A compaction may wait for watchers for half of it. */
+    private static final long COMPACTION_MILLIS = 600_000;
     private static final int WRITERS = 4;
     private static final int TXN_PUTS = 128;
     /** Long enough for a member to save all its rows, or to begin the removal of compacted ones. */
@@ -212,7 +214,8 @@ class FullHeapIT {
     private void endAlarm(Runnable onCompacted) throws Exception {
         disarm();
         long revision = call(EtcdMethod.PUT, PutRequest.newBuilder().setKey(BETWEEN).setValue(BETWEEN).build()).getHeader().getRevision();
-        Future<?> compaction = threads.submit(() -> call(EtcdMethod.COMPACT, CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build()));
+        CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build();
+        Future<?> compaction = threads.submit(() -> survivor.client().call(EtcdMethod.COMPACT, request, COMPACTION_MILLIS));
         ProcessCluster.await("the compaction", () -> isCompacted(revision - 1));
         Thread.sleep(SETTLING);
         assertHashesAgree(revision);
