@@ -1,9 +1,18 @@
 # shellcheck shell=sh
-# Sourced by the scripts in bin: sizes the heap of a node or a tool by the memory of the machine and its cgroups. The functions set variables in the place of
+# Sourced by the scripts in bin: sizes a node or a tool by the memory of the machine and its cgroups. The functions set variables in the place of
 # printing, since a process for each would delay the node.
 
-# A node under load has about 105 MiB beside its heap, which is half of so low a limit. The figure admits a limit of 256 MB, which is 244 MiB.
+# The JVM's own part of a node under load: classes, compiled code, threads, and buffers of a fixed size. NativeBudget divides what this and the heap leave.
+JVM_MIB=84
+# The optimizing compiler adds its code and its work space. Without the cache of "tenon prepare", all classes are private memory.
+OPTIMIZER_MIB=32
+UNCACHED_CLASSES_MIB=24
+# The smallest limit that has room for half of it as heap, the JVM's part, and the smallest budget. It admits a limit of 256 MB, which is 244 MiB.
 MIN_NODE_MIB=240
+# From this limit on, the optimizing compiler leaves the budget that the engine rocksdb needs.
+MIN_OPTIMIZER_LIMIT_MIB=448
+# Below this, freed memory goes back to the system at once, which costs processor time.
+LOW_MEMORY_MIB=1024
 MIN_TOOL_HEAP_MIB=16
 
 # Lowers left to the KiB that a cgroup has free. The kernel can drop cached files and names, so they count as free.
@@ -149,6 +158,22 @@ choose_young() {
     [ "$heap_mib" -ge 256 ] || return 0
     young_mib=$((heap_mib < 2048 ? heap_mib / 4 : 512))
     young_options="-XX:MaxNewSize=${young_mib}m -Dtenon.young.mib=$young_mib"
+}
+
+# Keeps the JVM's own part of a node small if memory is low, and sets memory_options to the figures for NativeBudget. Sets low_memory_options to a file of
+# options, or to nothing. An operator's own settings stay. $1: the folder lib/jvm, $2: the option that names the AOT cache, or nothing
+fit_node() {
+    memory_mib=$((memory / 1024))
+    [ "$memory_mib" -ge "$MIN_OPTIMIZER_LIMIT_MIB" ] || TENON_TUNING=${TENON_TUNING:-small}
+    jvm_mib=$JVM_MIB
+    [ "$TENON_TUNING" = small ] || jvm_mib=$((jvm_mib + OPTIMIZER_MIB))
+    [ -n "$2" ] || jvm_mib=$((jvm_mib + UNCACHED_CLASSES_MIB))
+    memory_options="-Dtenon.limit.mib=$memory_mib -Dtenon.jvm.mib=$jvm_mib"
+    low_memory_options=
+    [ "$memory_mib" -lt "$LOW_MEMORY_MIB" ] || return 0
+    low_memory_options=$1/low-memory.options
+    # glibc has eight arenas for each processor, and keeps freed blocks of up to 32 MiB in each.
+    export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-131072}"
 }
 
 # Ends the script if the kernel would kill a node soon after it is ready.

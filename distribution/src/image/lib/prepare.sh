@@ -151,7 +151,7 @@ prepare() {
         unset "$name"
     done
     # The profiles must be recorded with both compilers, whatever the tuning of later starts.
-    unset TENON_TUNING
+    export TENON_TUNING=default
     members=
     # shellcheck disable=SC2086 # processes are words
     trap 'kill -9 $members 2>/dev/null; rm -rf "$work"' EXIT

@@ -3,6 +3,7 @@ package io.tenon.distribution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.memory.NativeBudget;
 import io.tenon.servers.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -103,6 +105,43 @@ class HeapTest {
         assertTrue(refused.err().contains("at least 240 MiB") && refused.err().contains("is 128 MiB"), refused.err());
         assertEquals("64m", run("TENON_MEMORY_CHECK=off; require_node_memory", container(128, 0, 0)).ok());
         assertEquals("122m", run("require_node_memory", container(244, 0, 0)).ok());
+    }
+
+    @Test
+    void lowLimitKeepsThePartOfTheJvmSmall() throws IOException {
+        assertEquals("small -Dtenon.limit.mib=256 -Dtenon.jvm.mib=84 jvm/low-memory.options 2", fitNode("", "cache", 256));
+        assertEquals("small -Dtenon.limit.mib=256 -Dtenon.jvm.mib=108 jvm/low-memory.options 2", fitNode("", "", 256));
+        assertEquals("-Dtenon.limit.mib=512 -Dtenon.jvm.mib=116 jvm/low-memory.options 2", fitNode("", "cache", 512));
+        assertEquals("-Dtenon.limit.mib=1024 -Dtenon.jvm.mib=116", fitNode("", "cache", 1024));
+    }
+
+    @Test
+    void settingsOfTheOperatorStayUnderALowLimit() throws IOException {
+        assertEquals("default -Dtenon.limit.mib=256 -Dtenon.jvm.mib=116 jvm/low-memory.options 4",
+                fitNode("TENON_TUNING=default MALLOC_ARENA_MAX=4", "cache", 256));
+    }
+
+    @Test
+    void defaultHeapFitsEveryLimit() throws IOException {
+        for (int limitMib : List.of(240, 244, 256, 447, 448, 512, 1024, 8192)) {
+            assertDefaultHeapFits(limitMib, "cache");
+        }
+        for (int limitMib : List.of(304, 447, 448, 512)) {
+            assertDefaultHeapFits(limitMib, "");
+        }
+    }
+
+    private void assertDefaultHeapFits(int limitMib, String cache) throws IOException {
+        String[] sizes = run("unset TENON_TUNING; fit_node jvm '" + cache + "'; convert_heap; heap=\"$jvm_mib $heap_mib\"", container(limitMib, 0, 0))
+                .ok().split(" ", -1);
+        var budget = new NativeBudget((long) limitMib << 20, Long.parseLong(sizes[0]) << 20, Long.parseLong(sizes[1]) << 20);
+        assertEquals(Optional.empty(), budget.shortfall());
+    }
+
+    /** Prints the tuning, the options, and the number of arenas that the node inherits. */
+    private String fitNode(String settings, String cache, int limitMib) throws IOException {
+        return run("unset TENON_TUNING MALLOC_ARENA_MAX; " + settings + "\nfit_node jvm '" + cache
+                + "'; heap=\"$TENON_TUNING $memory_options $low_memory_options $(printenv MALLOC_ARENA_MAX)\"", container(limitMib, 0, 0)).ok();
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.tenon.api.config.ManagingBundle;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.UrlAddress;
 import io.tenon.api.deploy.PlannedBundle.RunState;
+import io.tenon.api.memory.NativeBudget;
 import io.tenon.cli.command.BuildInfo;
 import io.tenon.cli.command.LateFlags;
 import io.tenon.cli.command.StartupAction;
@@ -180,6 +181,13 @@ public final class ServerMain {
         return 1;
     }
 
+    /** The node starts all the same: the heap is only a maximum, and a small store may never reach it. */
+    private static void warnOfShortfall(NativeBudget.Shortfall shortfall) {
+        log(new LogLine(Severity.WARN, "the heap does not fit into the memory limit, so the kernel may kill this node under load")
+                .with("limit", shortfall.limitMib() + " MiB").with("needed-limit", shortfall.neededLimitMib() + " MiB")
+                .with("hint", "raise the limit, or set TENON_HEAP=" + shortfall.fittingHeapMib() + "m; a node needs less after tenon prepare"));
+    }
+
     /** @param read the inputs of the plan, if they have been read for this data directory */
     private static int run(StartupAction.Start start, List<String> arguments, InstalledFlags bundles, Optional<Plan.Inputs> read) {
         // On a thread of its own, because the first call of a C function takes some milliseconds.
@@ -193,6 +201,7 @@ public final class ServerMain {
             NodeConfig kept = inputs.stored().all().isEmpty() ? config : new ChosenFlags(config.flags(), lateFlags.given()).with(inputs.stored()).config();
             openLog(LogChoice.of(kept.flags()), config);
             start.notices().forEach(ServerMain::log);
+            NativeBudget.ofProcess().shortfall().ifPresent(ServerMain::warnOfShortfall);
             if (ManagingBundle.of(config.flags()).isPresent()) {
                 config = new ManagedDirectory(config.dataDirectory()).withRequests(config);
             } else if (!DataDirectorySetup.hasLog(config)) {
