@@ -1,6 +1,5 @@
 package io.tenon.storage.rocksdb;
 
-import io.tenon.spi.storage.EngineOptions;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.IndexType;
@@ -31,16 +30,14 @@ final class RocksOptions {
     private static final int LOG_FILES = 2;
     /** Written pages are passed to the disk in steps of this size, not all at a sync. */
     private static final long WRITE_BACK_BYTES = 1L << 20;
-    /** The cache is outside the heap; its size is this fraction of the heap. */
-    private static final int HEAP_PARTS_PER_CACHE = 8;
 
     private RocksOptions() {
     }
 
-    static Options options(EngineOptions engine, RocksSettings settings, NativeObjects nativeObjects) {
+    static Options options(RocksMemory memory, RocksSettings settings, NativeObjects nativeObjects) {
         Options options = nativeObjects.own(new Options());
         integrity(options);
-        memory(options, settings, engine.cacheBytesOr(HEAP_PARTS_PER_CACHE), nativeObjects);
+        memory(options, settings, memory.cacheBytes(), nativeObjects);
         options.setCompressionType(settings.compression().type());
         options.setMaxBackgroundJobs(settings.backgroundJobs());
         options.setTargetFileSizeBase(FILE_BYTES);

@@ -23,6 +23,9 @@ import org.rocksdb.WriteBatch;
  * session itself begins each memtable: RocksDB would do so in the middle of an epoch.
  */
 final class RocksSession implements EngineSession {
+    /** More than the tallies and marks that the engine adds to a commit. */
+    private static final int OWN_ROWS_BYTES = 4 << 10;
+
     private final RocksFolder folder;
     private final RocksStore store;
     private final RowWriter rows;
@@ -31,14 +34,11 @@ final class RocksSession implements EngineSession {
     private final NativeGuard calls;
     private final HeldSnapshots<RocksSnapshot> snapshots;
     private final Consumer<RocksSession> onClosed;
-    private volatile RocksSettings settings;
     private volatile EngineSize lastSize = new EngineSize(0, 0);
 
-    private RocksSession(RocksFolder folder, RocksStore store, RocksSettings settings, Consumer<RocksSession> onClosed)
-            throws IOException, RocksDBException {
+    private RocksSession(RocksFolder folder, RocksStore store, Consumer<RocksSession> onClosed) throws IOException, RocksDBException {
         this.folder = folder;
         this.store = store;
-        this.settings = settings;
         this.onClosed = onClosed;
         RocksErrors errors = folder.errors();
         rows = new RowWriter(store, errors);
@@ -60,7 +60,7 @@ final class RocksSession implements EngineSession {
         Optional<RocksStore> store = Optional.empty();
         try {
             store = Optional.of(folder.openStore(settings));
-            return new RocksSession(folder, store.get(), settings, onClosed);
+            return new RocksSession(folder, store.get(), onClosed);
         } catch (IOException | RocksDBException | RuntimeException | Error failure) {
             store.ifPresent(RocksStore::close);
             try (folder) {
@@ -78,10 +78,11 @@ final class RocksSession implements EngineSession {
     public void commit(SealedBatch batch, LogMark applied) throws EngineException {
         guard.write("commit to", () -> {
             folder.space().require(2 * batch.sizeBytes());
-            if (store.memtableBytes() + batch.sizeBytes() > settings.writeBufferBytes()) {
-                endEpoch();
+            if (store.memtableBytes() + batch.sizeBytes() > store.writeBufferBytes()) {
+                endEpoch(batch.sizeBytes());
             }
-            try (WriteBatch changes = new WriteBatch()) {
+            // A write batch that grows is in memory twice while it is copied.
+            try (WriteBatch changes = new WriteBatch(Math.clamp(batch.sizeBytes() + OWN_ROWS_BYTES, 0, Integer.MAX_VALUE))) {
                 rows.apply(new ChangeSet(batch, applied), changes);
                 epochs.mark(changes);
                 store.write(changes);
@@ -93,13 +94,19 @@ final class RocksSession implements EngineSession {
 
     /**
      * Begins the next memtable if the present one has rows. Its log is synced before the next one has any, so that a power failure cannot remove commits in
-     * the middle. Meanwhile RocksDB writes the old memtable to a file.
+     * the middle. Meanwhile RocksDB writes the old memtable to a file. If memory is low, this waits for that file.
+     *
+     * @param commitBytes of the commit that follows
      */
-    private void endEpoch() throws RocksDBException {
+    private void endEpoch(long commitBytes) throws RocksDBException {
         if (epochs.begun()) {
             epochs.end();
             store.syncLog();
-            store.beginMemtable();
+            if (store.fitsBesideMemtable(commitBytes)) {
+                store.beginMemtable();
+            } else {
+                store.saveMemtable();
+            }
         }
     }
 
@@ -154,7 +161,7 @@ final class RocksSession implements EngineSession {
         guard.attempt("defragment", () -> {
             folder.space().require(rows.liveBytes());
             guard.write("defragment", () -> {
-                endEpoch();
+                endEpoch(0);
                 store.rewrite();
             });
         });
@@ -162,10 +169,7 @@ final class RocksSession implements EngineSession {
 
     /** Applies new settings of the operator. */
     void set(RocksSettings next) throws EngineException {
-        guard.write("configure", () -> {
-            store.set(next);
-            settings = next;
-        });
+        guard.write("configure", () -> store.set(next));
     }
 
     @Override

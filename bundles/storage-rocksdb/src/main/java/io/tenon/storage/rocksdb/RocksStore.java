@@ -1,5 +1,6 @@
 package io.tenon.storage.rocksdb;
 
+import io.tenon.api.memory.NativeBudget;
 import io.tenon.spi.storage.EngineOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,17 +31,23 @@ final class RocksStore implements AutoCloseable {
     private final ReadOptions latest;
     private final WriteOptions unsynced;
     private final boolean sync;
+    private final RocksMemory memory;
+    private volatile NativeBudget.Reservation reservation;
+    private volatile long writeBufferBytes;
     /** Written by the owner. */
     private volatile long logBytes;
     /** Log size of the memtable that is being written to a file. */
     private volatile long waitingLogBytes;
 
-    private RocksStore(NativeObjects nativeObjects, RocksDB db, boolean sync) {
+    private RocksStore(NativeObjects nativeObjects, RocksDB db, RocksMemory memory, RocksSettings settings) {
         this.nativeObjects = nativeObjects;
         this.db = db;
-        this.sync = sync;
+        this.memory = memory;
+        sync = memory.engine().sync();
         latest = nativeObjects.own(new ReadOptions());
         unsynced = nativeObjects.own(new WriteOptions());
+        writeBufferBytes = memory.writeBufferBytes(settings);
+        reservation = memory.reserve(settings);
     }
 
     /** Whether to create a store in the folder, or to require one. */
@@ -48,11 +55,12 @@ final class RocksStore implements AutoCloseable {
 
     static RocksStore open(Path folder, EngineOptions engine, RocksSettings settings, Begin begin) throws RocksDBException {
         NativeObjects nativeObjects = new NativeObjects();
+        var memory = new RocksMemory(NativeBudget.ofProcess(), engine);
         try {
-            Options options = RocksOptions.options(engine, settings, nativeObjects);
+            Options options = RocksOptions.options(memory, settings, nativeObjects);
             options.setCreateIfMissing(begin == Begin.EMPTY);
             options.setErrorIfExists(begin == Begin.EMPTY);
-            return new RocksStore(nativeObjects, nativeObjects.own(RocksDB.open(options, folder.toString())), engine.sync());
+            return new RocksStore(nativeObjects, nativeObjects.own(RocksDB.open(options, folder.toString())), memory, settings);
         } catch (RocksDBException | RuntimeException | Error failure) {
             nativeObjects.close();
             throw failure;
@@ -62,6 +70,19 @@ final class RocksStore implements AutoCloseable {
     /** Applies new settings of the operator. RocksDB's Java binding cannot change the compression of an open store. */
     void set(RocksSettings settings) throws RocksDBException {
         db.setDBOptions(MutableDBOptions.builder().setMaxBackgroundJobs(settings.backgroundJobs()).build());
+        writeBufferBytes = memory.writeBufferBytes(settings);
+        reservation.close();
+        reservation = memory.reserve(settings);
+    }
+
+    /** True if there is memory for a commit of this size while the present memtable is written to a file. */
+    boolean fitsBesideMemtable(long commitBytes) throws RocksDBException {
+        return memory.fitsBeside(memtableBytes(), commitBytes);
+    }
+
+    /** The size at which the session begins the next memtable. */
+    long writeBufferBytes() {
+        return writeBufferBytes;
     }
 
     Optional<byte[]> get(ReadOptions reading, byte[] storedKey) throws RocksDBException {
@@ -175,5 +196,6 @@ final class RocksStore implements AutoCloseable {
     public void close() {
         db.cancelAllBackgroundWork(true);
         nativeObjects.close();
+        reservation.close();
     }
 }
