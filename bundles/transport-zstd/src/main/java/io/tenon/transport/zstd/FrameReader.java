@@ -7,6 +7,7 @@ import static io.tenon.transport.zstd.WireFormat.MAX_CONTENT_BYTES;
 
 import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdException;
+import io.tenon.api.memory.NativeBudget;
 import io.tenon.spi.transport.MalformedMessageException;
 import java.io.EOFException;
 import java.io.IOException;
@@ -29,6 +30,8 @@ final class FrameReader implements AutoCloseable {
     private final ByteBuffer frame = ByteBuffer.allocate(WireFormat.MAX_PAYLOAD_BYTES + CHECKSUM_BYTES);
     private byte[] batch = new byte[FRAME_SPACE_BYTES];
     private int batchBytes;
+    /** Present from the first compressed frame on, for which the library allocates its window. */
+    private Optional<NativeBudget.Reservation> reservation = Optional.empty();
     private long aliveAtNanos = System.nanoTime();
 
     /** Tells the sender that frames arrive. */
@@ -100,6 +103,9 @@ final class FrameReader implements AutoCloseable {
     private int unpack(int kind, ByteBuffer payload) throws MalformedMessageException {
         ByteBuffer content = ByteBuffer.wrap(batch, batchBytes, FRAME_SPACE_BYTES);
         if ((kind & WireFormat.COMPRESSED) != 0) {
+            if (reservation.isEmpty()) {
+                reservation = Optional.of(StreamMemory.OF_PROCESS.reserveDecompressor());
+            }
             try {
                 decompressor.decompressByteBufferStream(content, payload);
             } catch (ZstdException damaged) {
@@ -118,5 +124,6 @@ final class FrameReader implements AutoCloseable {
     @Override
     public void close() {
         decompressor.close();
+        reservation.ifPresent(NativeBudget.Reservation::close);
     }
 }

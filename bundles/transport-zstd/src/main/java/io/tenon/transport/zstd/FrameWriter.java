@@ -6,6 +6,7 @@ import static io.tenon.transport.zstd.WireFormat.MAX_CONTENT_BYTES;
 
 import com.github.luben.zstd.EndDirective;
 import com.github.luben.zstd.ZstdCompressCtx;
+import io.tenon.api.memory.NativeBudget;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -29,6 +30,7 @@ final class FrameWriter implements AutoCloseable {
     static final int MAX_KEPT_BYTES = 512 << 10;
 
     private final Optional<ZstdCompressCtx> compressor;
+    private final Optional<NativeBudget.Reservation> reservation;
     private final LinkTraffic traffic;
     private final WireFormat.FrameChecksums checksums = new WireFormat.FrameChecksums();
     private ByteBuffer kept = ByteBuffer.allocate(0);
@@ -41,11 +43,12 @@ final class FrameWriter implements AutoCloseable {
     private FrameWriter(Optional<ZstdCompressCtx> compressor, LinkTraffic traffic) {
         this.compressor = compressor;
         this.traffic = traffic;
+        reservation = compressor.map(_ -> StreamMemory.OF_PROCESS.reserveCompressor());
     }
 
     /** The library allocates its tables and its window at the first batch. */
     static FrameWriter compressing(LinkTraffic traffic) {
-        return new FrameWriter(Optional.of(new ZstdCompressCtx().setLevel(LEVEL).setWindowLog(WireFormat.WINDOW_LOG)), traffic);
+        return new FrameWriter(Optional.of(new ZstdCompressCtx().setLevel(LEVEL).setWindowLog(StreamMemory.OF_PROCESS.windowLog())), traffic);
     }
 
     static FrameWriter storing(LinkTraffic traffic) {
@@ -123,5 +126,6 @@ final class FrameWriter implements AutoCloseable {
     @Override
     public void close() {
         compressor.ifPresent(ZstdCompressCtx::close);
+        reservation.ifPresent(NativeBudget.Reservation::close);
     }
 }

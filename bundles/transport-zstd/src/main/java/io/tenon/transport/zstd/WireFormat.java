@@ -15,7 +15,7 @@ final class WireFormat {
     static final int MAX_CONTENT_BYTES = 60 << 10;
     /** The content of all frames of a batch, together with the objects that parsing makes of it. */
     static final int MAX_BATCH_BYTES = 10 << 20;
-    /** A window of 4 MiB, which each end of a stream keeps outside the heap. */
+    /** A window of at most 4 MiB, which each end of a stream keeps outside the heap. */
     static final int WINDOW_LOG = 22;
 
     /** In the kind of a frame: the payload is compressed. */
