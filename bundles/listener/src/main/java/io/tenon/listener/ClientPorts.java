@@ -132,6 +132,7 @@ public final class ClientPorts implements AutoCloseable {
         this.services = parts.services();
         this.http = parts.http();
         this.sockets = parts.sockets();
+        sockets.limitByMemory(PortSettings.maxConnections(HeapBudget.heapBytes()));
         this.metadata = new MetadataBudget(HeapBudget.OPEN_CALLS.bytes() / 2, settings.eventLoopThreads());
         this.shares = new RequestShares(messages.limitBytes(), timing.stallTimeout, timing.clockNanos);
         this.protocols = new SharedPortNegotiator(http, new MessageSizeGuard.Budget(settings::maxMessageBytes, messages, shares), services.calls(), metadata);
@@ -182,7 +183,7 @@ public final class ClientPorts implements AutoCloseable {
         connection.attr(ListenAddress.KEY).set(served);
         connection.config().setRecvByteBufAllocator(new ReadShare());
         if (served.encryption() != ListenAddress.Encryption.CLEAR) {
-            connection.pipeline().addLast(tls.orElseThrow().firstHandler(settings.negotiationTimeout()));
+            connection.pipeline().addLast(tls.orElseThrow().firstHandler(settings.negotiationTimeout(), protocols.unsent()));
         }
     }
 

@@ -37,6 +37,8 @@ public record PortSettings(List<ListenAddress> listen, NodeConfig.Limits limits,
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
     /** The heap that an open call takes. */
     private static final long STREAM_BYTES = 2 << 10;
+    /** An idle connection with TLS takes 12 KiB of the heap, so all connections take less than a fifth of it. */
+    private static final long HEAP_BYTES_PER_CONNECTION = 64 << 10;
     private static final long FEWEST_STREAMS = 1000;
     /** Go's gRPC server pings no more often either. */
     private static final Duration MIN_KEEPALIVE_INTERVAL = Duration.ofSeconds(1);
@@ -106,6 +108,11 @@ public record PortSettings(List<ListenAddress> listen, NodeConfig.Limits limits,
     int mostStreams(long callsBytes) {
         long fits = Math.max(FEWEST_STREAMS, callsBytes / STREAM_BYTES);
         return (int) Math.min(Integer.MAX_VALUE, limits.maxConcurrentStreams() == 0 ? fits : Math.min(limits.maxConcurrentStreams(), fits));
+    }
+
+    /** Limit of the connections of clients. Further ones wait in the system's queue. */
+    static int maxConnections(long heapBytes) {
+        return Math.clamp(heapBytes / HEAP_BYTES_PER_CONNECTION, 1, Integer.MAX_VALUE);
     }
 
     /** The time between pings to an idle client; {@link Long#MAX_VALUE} for never. As in etcd, zero for the interval or for its timeout turns them off. */

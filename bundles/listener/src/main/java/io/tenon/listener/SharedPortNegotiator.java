@@ -34,6 +34,7 @@ import io.tenon.listener.loop.ReadShare;
 import io.tenon.listener.port.ClientAdmission;
 import io.tenon.listener.port.ListenAddress;
 import io.tenon.listener.port.UnsentBytes;
+import io.tenon.listener.port.WholeFrames;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -52,7 +53,7 @@ final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolN
     private final StreamLimiter streams;
     private final CallStreamFinder calls;
     private final MetadataBudget metadata;
-    private final UnsentBytes unsent = UnsentBytes.ofHeap();
+    private final UnsentBytes unsent;
     private final AtomicInteger undecided = new AtomicInteger();
 
     /**
@@ -65,6 +66,7 @@ final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolN
         this.http = http;
         this.messages = messages;
         this.streams = new StreamLimiter(messages.memory().limitBytes());
+        this.unsent = UnsentBytes.ofProcess(messages.memory());
         this.calls = calls;
         this.metadata = metadata;
     }
@@ -82,6 +84,11 @@ final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolN
     /** The number of connections whose protocol is not known yet. Thread-safe. */
     int undecided() {
         return undecided.get();
+    }
+
+    /** The memory in the buffers of all connections. */
+    UnsentBytes unsent() {
+        return unsent;
     }
 
     /** Thread-safe. */
@@ -155,8 +162,8 @@ final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolN
             calls.install(grpc, RequestThrottle.install(grpc, MessageSizeGuard.install(grpc, messages), messages.shares()));
             Http2RequestRouter.install(grpc, http, ctx.channel().attr(ListenAddress.KEY).get().services());
             ReadShare reads = ctx.channel().config().getRecvByteBufAllocator();
-            return List.of(new MetadataGuard(metadata, reads::countFrame), new IdleResetFilter(), new RepeatedResetFilter(), plaintext.newHandler(grpc),
-                    unsent.newCounter());
+            return List.of(new MetadataGuard(metadata, reads::countFrame), new WholeFrames(WholeFrames.Format.HTTP_2, unsent), new IdleResetFilter(),
+                    new RepeatedResetFilter(), plaintext.newHandler(grpc), unsent.newCounter());
         }
 
         private List<ChannelHandler> http1(ChannelHandlerContext ctx) {

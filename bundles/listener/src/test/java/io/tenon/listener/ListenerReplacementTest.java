@@ -40,6 +40,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Ports that one listener leaves and the next one serves. */
 @Timeout(60)
@@ -190,10 +192,12 @@ class ListenerReplacementTest {
         }
     }
 
-    @Test
-    void connectionsBeyondTheLimitWait() throws Exception {
-        try (var small = new KeptPorts(KeptPorts.LONGEST_REST, () -> 2);
+    @ParameterizedTest
+    @CsvSource({"2, 100", "100, 2"})
+    void connectionsBeyondTheLimitWait(int byFiles, int byMemory) throws Exception {
+        try (var small = new KeptPorts(KeptPorts.LONGEST_REST, () -> byFiles);
                 var full = new ClientPorts(SETTINGS, new ClientPorts.Parts(new ServiceRegistry(), new HttpHandlers(SETTINGS.http()), small))) {
+            small.limitByMemory(byMemory);
             full.addService(service);
             full.open();
             List<ManagedChannel> channels = Stream.generate(() -> NettyChannelBuilder.forAddress(full.addresses().getFirst()).usePlaintext().build())

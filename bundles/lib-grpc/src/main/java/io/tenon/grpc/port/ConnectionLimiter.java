@@ -19,9 +19,9 @@ final class ConnectionLimiter {
     /** The callers of the ports. */
     enum Callers {
         /** A connection may carry watches and leases, so it stays, and new ones wait. */
-        CLIENTS("new client connections wait: the limit of open files is reached", "new client connections are accepted again"),
+        CLIENTS("new client connections wait: the limit of open files or of memory is reached", "new client connections are accepted again"),
         /** A probe has to be answered now, and a scraper reconnects, so the oldest connection makes way. */
-        PROBES("the oldest connections to the metrics port are closed: its limit of open files is reached", "the metrics port is below its limit again");
+        PROBES("the oldest connections to the metrics port are closed: its limit is reached", "the metrics port is below its limit again");
 
         private final String warning;
         private final String end;

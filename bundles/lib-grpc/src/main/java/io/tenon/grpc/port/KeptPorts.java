@@ -48,12 +48,14 @@ public final class KeptPorts implements AutoCloseable {
     /** How long an unserved port stays open. */
     public static final Duration LONGEST_REST = Duration.ofSeconds(10);
     private static final long STOP_MILLIS = 2000;
+    private static final int PROBE_PARTS = 8;
 
     private final Duration longestRest;
     private final IntSupplier mostConnections;
     private final IntSupplier mostProbeConnections;
     private final Map<SocketAddress, KeptPort> ports = new ConcurrentHashMap<>();
     private boolean shared;
+    private int fittingConnections = Integer.MAX_VALUE;
     private Optional<EventLoopGroup> acceptor = Optional.empty();
     private final Set<SocketAddress> probeAddresses = new HashSet<>();
     /** Each is made with its first port. */
@@ -86,6 +88,11 @@ public final class KeptPorts implements AutoCloseable {
     /** Lets other processes listen at the same addresses (SO_REUSEPORT), from the next socket on; the system spreads connections over all of them. */
     public synchronized void share() {
         shared = true;
+    }
+
+    /** Lowers the limit of clients' connections to the number that fits into memory, and that of probes to an eighth of it. Call it before {@link #open}. */
+    public synchronized void limitByMemory(int connections) {
+        fittingConnections = connections;
     }
 
     /** Gives the port at this address the files that are reserved for probes, and none of those of clients. Call it before {@link #open}. */
@@ -139,7 +146,10 @@ public final class KeptPorts implements AutoCloseable {
     }
 
     private ConnectionLimiter newLimiter(Callers callers) {
-        int most = (callers == Callers.PROBES ? mostProbeConnections : mostConnections).getAsInt();
+        int most = switch (callers) {
+            case CLIENTS -> Math.min(mostConnections.getAsInt(), fittingConnections);
+            case PROBES -> Math.min(mostProbeConnections.getAsInt(), Math.max(2, fittingConnections / PROBE_PARTS));
+        };
         return new ConnectionLimiter(acceptor.orElseThrow().next(), most, callers);
     }
 

@@ -53,8 +53,8 @@ public record ClientTls(Tls tls, boolean namesCallers, ThreadPoolExecutor worker
     }
 
     /** The first handler of a connection that may be encrypted. */
-    public ChannelHandler firstHandler(Duration handshakeTimeout) {
-        return new OptionalTlsHandler(handshakeTimeout);
+    public ChannelHandler firstHandler(Duration handshakeTimeout, UnsentBytes memory) {
+        return new OptionalTlsHandler(handshakeTimeout, memory);
     }
 
     /** The handler that decrypts a connection. */
@@ -108,9 +108,11 @@ public record ClientTls(Tls tls, boolean namesCallers, ThreadPoolExecutor worker
                 """;
 
         private final Duration handshakeTimeout;
+        private final UnsentBytes memory;
 
-        OptionalTlsHandler(Duration handshakeTimeout) {
+        OptionalTlsHandler(Duration handshakeTimeout, UnsentBytes memory) {
             this.handshakeTimeout = handshakeTimeout;
+            this.memory = memory;
         }
 
         @Override
@@ -125,7 +127,8 @@ public record ClientTls(Tls tls, boolean namesCallers, ThreadPoolExecutor worker
             }
             if (encrypted) {
                 ctx.pipeline().addAfter(ctx.name(), null, new ClientAdmission(ClientTls.this))
-                        .addAfter(ctx.name(), null, newHandler(ctx.channel(), handshakeTimeout));
+                        .addAfter(ctx.name(), null, newHandler(ctx.channel(), handshakeTimeout))
+                        .addAfter(ctx.name(), null, new WholeFrames(WholeFrames.Format.TLS, memory));
             }
             ctx.fireChannelRead(message);
             ctx.pipeline().remove(this);

@@ -8,8 +8,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
+import io.netty.util.AttributeKey;
 import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.NativeBudget;
 import io.tenon.api.metrics.MetricSink;
+import io.tenon.api.request.RequestMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Counts the bytes of responses in the transports of all connections, until the system has taken them or their buffers are freed. Most of them are in direct
  * memory, without which no connection can read a request. Only closing a connection frees them, because the status of a call waits behind its data (ADR 93).
+ * The frames that a client has sent only in part count too ({@link WholeFrames}).
  *
  * <p>Above half of the limit, connections that have been stalled for {@link #STALL_TIMEOUT} are closed. Above the limit there is no time to wait for that. In
  * both cases, the connection with the greatest product of bytes and time without progress goes first. The smallest holders stay, because closing them
@@ -35,24 +39,31 @@ public final class UnsentBytes {
     private static final Duration SEARCH_INTERVAL = Duration.ofMillis(100);
     /** The smallest holders are those that together have at most one such part of the limit. */
     private static final int SMALL_PARTS = 16;
+    /** Set on a connection that is being closed, which may have several holders. */
+    private static final AttributeKey<Boolean> CLOSING = AttributeKey.valueOf("io.tenon.listener.Closing");
     private static final Logger LOG = LoggerFactory.getLogger(UnsentBytes.class);
 
-    private final long maxBytes;
+    private final LongSupplier limitBytes;
     private final LongSupplier clockNanos;
-    private final Set<Counter> connections = ConcurrentHashMap.newKeySet();
+    private final Set<Holder> connections = ConcurrentHashMap.newKeySet();
     private final AtomicLong totalBytes = new AtomicLong();
     private final AtomicLong closedConnections = new AtomicLong();
     private volatile long searchedNanos;
 
-    UnsentBytes(long maxBytes, LongSupplier clockNanos) {
-        this.maxBytes = maxBytes;
+    UnsentBytes(LongSupplier limitBytes, LongSupplier clockNanos) {
+        this.limitBytes = limitBytes;
         this.clockNanos = clockNanos;
         searchedNanos = clockNanos.getAsLong();
     }
 
-    /** The JVM allows as much direct memory as heap. The other half is for requests, TLS, and gaps in Netty's pools. */
-    public static UnsentBytes ofHeap() {
-        return new UnsentBytes(HeapBudget.heapBytes() / 2, System::nanoTime);
+    /**
+     * The limit is the memory that is left outside of the heap, and at most half of the direct memory that the JVM allows, which is as much as the heap.
+     *
+     * @param requests large requests arrive in direct buffers too
+     */
+    public static UnsentBytes ofProcess(RequestMemory requests) {
+        NativeBudget budget = NativeBudget.ofProcess();
+        return new UnsentBytes(() -> Math.min(HeapBudget.heapBytes() / 2, budget.responseBytes(requests.takenBytes())), System::nanoTime);
     }
 
     /** A handler for one connection. It counts the writes that pass it. */
@@ -60,21 +71,28 @@ public final class UnsentBytes {
         return new Counter();
     }
 
+    Holder newHolder(ChannelHandlerContext context) {
+        var holder = new Holder(context);
+        connections.add(holder);
+        return holder;
+    }
+
     /** Counts a write that bypasses the handler. Called on the event loop. */
     public static void count(ChannelPipeline pipeline, int bytes, ChannelFuture written) {
         Counter counter = pipeline.get(Counter.class);
         if (counter != null) {
-            counter.count(bytes, written);
+            counter.holder.count(bytes, written);
         }
     }
 
     /** Reports the bytes, and the connections that were closed. */
     public void report(MetricSink sink) {
         sink.gauge("tenon_unsent_response_bytes", "Bytes of responses that wait in the connections of clients.", totalBytes.get());
+        sink.gauge("tenon_unsent_response_limit_bytes", "Bytes of responses that may wait in the connections of clients now.", limitBytes.getAsLong());
         sink.counter("tenon_unread_connections_closed_total", "Connections that were closed to free their unread responses.", closedConnections.get());
     }
 
-    private synchronized void free(long nowNanos) {
+    private synchronized void free(long maxBytes, long nowNanos) {
         searchedNanos = nowNanos;
         List<Backlog> backlogs = connections.stream().map(one -> new Backlog(one, one.heldBytes, Math.max(1, nowNanos - one.progressNanos)))
                 .filter(backlog -> backlog.bytes > 0).sorted(Comparator.comparingLong(Backlog::bytes)).toList();
@@ -95,25 +113,20 @@ public final class UnsentBytes {
         }
     }
 
-    private record Backlog(Counter connection, long bytes, long idleNanos) {
+    private record Backlog(Holder connection, long bytes, long idleNanos) {
     }
 
-    /** Its fields are written only by the event loop of its connection. */
     private final class Counter extends ChannelOutboundHandlerAdapter {
-        private volatile ChannelHandlerContext context;
-        private volatile long heldBytes;
-        /** When the system last took a write, or the first one began to wait. */
-        private volatile long progressNanos;
+        private Holder holder;
 
         @Override
         public void handlerAdded(ChannelHandlerContext ctx) {
-            context = ctx;
-            connections.add(this);
+            holder = newHolder(ctx);
         }
 
         @Override
         public void handlerRemoved(ChannelHandlerContext ctx) {
-            connections.remove(this);
+            holder.leave();
         }
 
         @Override
@@ -125,9 +138,27 @@ public final class UnsentBytes {
             };
             ChannelPromise written = promise.unvoid();
             ctx.write(message, written);
-            count(bytes, written);
+            holder.count(bytes, written);
+        }
+    }
+
+    /** The bytes that one handler of a connection holds. Its fields are written only by the event loop of the connection. */
+    final class Holder {
+        private final ChannelHandlerContext context;
+        private volatile long heldBytes;
+        /** When bytes were last passed on, or the first ones began to wait. */
+        private volatile long progressNanos;
+
+        private Holder(ChannelHandlerContext context) {
+            this.context = context;
         }
 
+        /** Called when the handler is removed. */
+        void leave() {
+            connections.remove(this);
+        }
+
+        /** Counts bytes until the future completes. */
         void count(int bytes, ChannelFuture written) {
             if (bytes == 0) {
                 return;
@@ -142,10 +173,11 @@ public final class UnsentBytes {
                     progressNanos = clockNanos.getAsLong();
                 }
             });
+            long maxBytes = limitBytes.getAsLong();
             if (total > maxBytes / 2) {
                 long nowNanos = clockNanos.getAsLong();
                 if (total > maxBytes || nowNanos - searchedNanos >= SEARCH_INTERVAL.toNanos()) {
-                    free(nowNanos);
+                    free(maxBytes, nowNanos);
                 }
             }
         }
@@ -158,7 +190,10 @@ public final class UnsentBytes {
 
         /** Thread-safe. Skips gRPC and TLS, which would first wait for the client to read. It is a task, because gRPC may be in the middle of a write. */
         void close() {
-            connections.remove(this);
+            leave();
+            if (context.channel().attr(CLOSING).getAndSet(true) != null) {
+                return;
+            }
             closedConnections.incrementAndGet();
             LOG.warn("closing a connection because memory for responses is short client={} unread-bytes={}", context.channel().remoteAddress(), heldBytes);
             context.executor().execute(() -> {

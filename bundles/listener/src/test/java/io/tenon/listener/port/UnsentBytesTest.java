@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 /** A write that is not flushed stands for one that the client does not read. */
 class UnsentBytesTest {
     private long nowNanos;
-    private final UnsentBytes unsent = new UnsentBytes(1000, () -> nowNanos);
+    private long limitBytes = 1000;
+    private final UnsentBytes unsent = new UnsentBytes(() -> limitBytes, () -> nowNanos);
     private final List<EmbeddedChannel> connections = new ArrayList<>();
 
     private EmbeddedChannel holding(int bytes) {
@@ -30,6 +31,14 @@ class UnsentBytesTest {
 
     private void pass(Duration time) {
         nowNanos += time.toNanos();
+    }
+
+    @Test
+    void connectionIsClosedWhenOthersLowerTheLimit() {
+        holding(400);
+        limitBytes = 400;
+        holding(10);
+        assertEquals(List.of(false, true), open());
     }
 
     @Test
