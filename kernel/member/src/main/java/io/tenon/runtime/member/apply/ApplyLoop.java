@@ -29,12 +29,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The only writer of replicated state in memory. Applies committed entries in order, publishes what readers see once per batch, and only then
@@ -44,9 +41,6 @@ import org.slf4j.LoggerFactory;
  * configuration. It never skips one: {@code applied} grows by one with each entry.
  */
 public final class ApplyLoop implements Loop, CommitSink {
-    private static final Logger LOG = LoggerFactory.getLogger(ApplyLoop.class);
-    /** Lists of committed entries that may wait. */
-    private static final int MOST_LISTS = 256;
     /** Tasks from other threads that may wait. */
     private static final int MOST_TASKS = 131_072;
     /** Limit for tasks of clients; the rest is for tasks that must not be lost. */
@@ -68,30 +62,22 @@ public final class ApplyLoop implements Loop, CommitSink {
     private final LoopHost host;
     private final ApplyTimes times = new ApplyTimes();
     private final ApplyProgress progress = new ApplyProgress();
-    private final LongAdder leaderChanges = new LongAdder();
-    private volatile long leaderSinceNanos;
+    private final Leadership leadership = new Leadership();
     private final EntryApplier applier;
     private final PermissionPrecheck precheck;
     private final Inbox<Runnable> tasks = new Inbox<>(MOST_TASKS);
-    private final Inbox<List<Entry>> committed = new Inbox<>(MOST_LISTS);
-    /** Made once, because each step needs it. */
-    private final Consumer<List<Entry>> open = this::open;
+    private final CommittedEntries committed = new CommittedEntries();
 
     private volatile LogMark applied;
     /** Readers see everything up to this index, which is {@link #NOTHING} while state is replaced. Written by this loop alone. */
     private volatile long shown = NOTHING;
     private long appliedBytes;
-    private long leader;
-    private List<Entry> current = List.of();
-    private int next;
     /** Written by this loop alone. */
     private volatile boolean paused = true;
     /** The backlog that was committed while nothing could be applied is being applied. Written by this loop alone. */
     private volatile boolean catchingUp = true;
     /** The state is being replaced by a snapshot; {@link #paused} is for the replacement of bundles. */
     private volatile boolean replacing;
-    /** Entries up to this index were replaced by a snapshot. */
-    private long overtaken;
     /**
      * Index of the newest snapshot that consensus announced. Written before later entries are handed over: a step that takes such an entry
      * sees this, and waits for {@link #replaced}.
@@ -103,8 +89,6 @@ public final class ApplyLoop implements Loop, CommitSink {
     private long busyAtNanos;
     private boolean resting;
     private long nowNanos;
-    /** The term in which this member leads, as the machines know it. */
-    private OptionalLong ledTerm = OptionalLong.empty();
     private volatile Optional<LoopHandle> handle = Optional.empty();
     private LongConsumer onTick = now -> { };
     private Runnable onPublish = () -> { };
@@ -210,9 +194,9 @@ public final class ApplyLoop implements Loop, CommitSink {
     /** Called on any thread. */
     public void report(MetricSink sink) {
         sink.gauge("etcd_server_proposals_applied_total", "Index of the last entry that is applied.", applied.index());
-        sink.counter("etcd_server_leader_changes_seen_total", "Number of leader changes seen.", leaderChanges.sum());
+        leadership.reportChanges(sink);
         if (consensus.get().filter(now -> now.status().leader() != 0).isPresent()) {
-            sink.gauge("tenon_leader_seconds", "How long this member has known the present leader.", (host.nowNanos() - leaderSinceNanos) / 1e9);
+            leadership.reportAge(sink, host.nowNanos());
         }
         sink.gauge("etcd_server_snapshot_apply_in_progress_total", "1 while the state is replaced by a snapshot of the leader.", replacing ? 1 : 0);
         sink.gauge("tenon_apply_tasks_waiting", "Tasks that wait for the apply loop.", tasks.size());
@@ -253,7 +237,7 @@ public final class ApplyLoop implements Loop, CommitSink {
 
     /** The term in which this member leads, as the machines were last told; empty if it does not lead. Called on this loop only. */
     public OptionalLong ledTerm() {
-        return ledTerm;
+        return leadership.ledTerm();
     }
 
     /** While paused no state machine is touched by this loop. Called on this loop only. */
@@ -279,10 +263,9 @@ public final class ApplyLoop implements Loop, CommitSink {
      */
     public void consensusLeft() {
         consensus.forget();
-        committed.drain(entries -> { }, MOST_LISTS);
-        open(List.of());
+        committed.clear();
         held = false;
-        ledTerm = OptionalLong.empty();
+        leadership.resign();
         if (!stopped()) {
             tellLeadership();
         }
@@ -302,9 +285,7 @@ public final class ApplyLoop implements Loop, CommitSink {
         }
         shown = NOTHING;
         replacing = true;
-        overtaken = by.index();
-        // Entries after the snapshot may have been taken from the queue already; none of them was applied.
-        open(current);
+        committed.dropUpTo(by.index());
     }
 
     /** True from {@link #replacing} to {@link #replaced}. Thread-safe. */
@@ -377,33 +358,13 @@ public final class ApplyLoop implements Loop, CommitSink {
         mustRun(() -> onSnapshot.accept(snapshot));
     }
 
-    /** Logs a new or a lost leader in the words of etcd, which alerts search for. */
-    private void logLeaderChange(ConsensusStatus status) {
-        if (status.leader() == leader) {
-            return;
-        }
-        String change = leader == 0 ? "elected leader " + Long.toHexString(status.leader())
-                : status.leader() == 0 ? "lost leader " + Long.toHexString(leader)
-                : "changed leader from " + Long.toHexString(leader) + " to " + Long.toHexString(status.leader());
-        LOG.info("raft.node: {} {} at term {}", Long.toHexString(status.id()), change, status.term());
-    }
-
     @Override
     public void statusChanged(ConsensusStatus status) {
         mustRun(() -> {
-            LOG.info("consensus status id={} role={} term={} leader={}", Long.toHexString(status.id()), status.role(), status.term(),
-                    Long.toHexString(status.leader()));
-            logLeaderChange(status);
-            ledTerm = status.isLeader() ? OptionalLong.of(status.term()) : OptionalLong.empty();
-            if (status.leader() != 0 && status.leader() != leader) {
-                leaderChanges.increment();
-                leaderSinceNanos = nowNanos;
-                if (status.isLeader()) {
-                    pipeline.elected(nowNanos);
-                }
+            if (leadership.follow(status, nowNanos) && status.isLeader()) {
+                pipeline.elected(nowNanos);
             }
-            leader = status.leader();
-            if (leader != 0) {
+            if (status.leader() != 0) {
                 // Requests that wait for a leader are sent at ticks.
                 tickAtNanos = nowNanos;
             }
@@ -416,7 +377,7 @@ public final class ApplyLoop implements Loop, CommitSink {
     /** Tells every machine whether this member leads; also after one was replaced. Called on this loop only. */
     public void tellLeadership() {
         for (StateMachine machine : machines.inOrder()) {
-            machine.leadershipChanged(ledTerm.isPresent(), nowNanos);
+            machine.leadershipChanged(ledTerm().isPresent(), nowNanos);
         }
     }
 
@@ -472,7 +433,7 @@ public final class ApplyLoop implements Loop, CommitSink {
             return Optional.of(Stall.Cause.MISSING_BUNDLE);
         } else if (applier.awaitsConfState()) {
             return Optional.of(Stall.Cause.RAFT_LOOP);
-        } else if (next == current.size() && committed.size() == 0) {
+        } else if (!committed.hasFetched() && !committed.hasQueued()) {
             return Optional.empty();
         } else if (held || !storage.attached()) {
             return Optional.of(Stall.Cause.MISSING_BUNDLE);
@@ -480,11 +441,11 @@ public final class ApplyLoop implements Loop, CommitSink {
             return Optional.of(Stall.Cause.STORE);
         }
         // Entries in the queue have arrived during this step.
-        return next < current.size() ? Optional.of(Stall.Cause.UNKNOWN_ENTRY) : Optional.empty();
+        return committed.hasFetched() ? Optional.of(Stall.Cause.UNKNOWN_ENTRY) : Optional.empty();
     }
 
     private boolean isAsked() {
-        return tasks.size() > 0 || committed.size() > 0 || !precheck.isIdle() || !pipeline.isIdle() || !reads.isIdle();
+        return tasks.size() > 0 || committed.hasQueued() || !precheck.isIdle() || !pipeline.isIdle() || !reads.isIdle();
     }
 
     private int applyCommitted() {
@@ -492,24 +453,13 @@ public final class ApplyLoop implements Loop, CommitSink {
         long endBytes = appliedBytes + MAX_STEP_BYTES;
         // Without an engine an entry could not read the rows it asks for.
         while (count < ENTRIES_A_STEP && appliedBytes < endBytes && !held && storage.attached() && storage.hasRoom() && !applier.awaitsConfState()) {
-            if (next == current.size()) {
-                if (committed.drain(open, 1) == 0) {
-                    break;
-                }
-            } else if (announced > applied.index() || !apply(current.get(next))) {
+            if (!committed.fetch() || announced > applied.index() || !apply(committed.first())) {
                 break;
-            } else {
-                next++;
-                count++;
             }
+            committed.removeFirst();
+            count++;
         }
         return count;
-    }
-
-    /** Lists that were handed over before a snapshot hold no entry after it. */
-    private void open(List<Entry> entries) {
-        current = entries.isEmpty() || entries.getLast().index() <= overtaken ? List.of() : entries;
-        next = 0;
     }
 
     /** False when the entry cannot be applied now; it stays the next one. */
