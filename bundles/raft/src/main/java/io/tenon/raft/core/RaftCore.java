@@ -124,6 +124,7 @@ public final class RaftCore {
 
     /** The whole cache is for peers that are known to lack entries. Otherwise it would only lengthen the pauses of the collector, which copies it. */
     private void trim() {
+        log.trimBacklog(options.limits().cacheBytes());
         log.trim(Long.MAX_VALUE, cacheBytes());
         log.trim(progress().lowestMatch(), MAX_SPARE_CACHE_BYTES);
     }

@@ -25,6 +25,8 @@ final class RaftLog {
     private final ArrayDeque<ApplyingBatch> handedOut = new ArrayDeque<>();
     /** Indexes of configuration changes after {@code applied}; those that are not loaded yet are not in it. */
     private final TreeSet<Long> confChanges = new TreeSet<>();
+    /** The entries up to this index were not in memory at the start, so their configuration changes are known only when they are loaded. */
+    private long lastUnseen;
     private long first;
     private long commit;
     private long applied;
@@ -47,6 +49,7 @@ final class RaftLog {
         mostApplyingBytes = options.limits().applyingBytes();
         handsOutDurableOnly = options.has(RaftFeature.HAND_OUT_DURABLE_ONLY);
         window = new EntryWindow(start.base());
+        lastUnseen = window.base();
         first = start.firstIndex();
         start.tail().forEach(this::append);
         commit = start.hardState().commit();
@@ -293,12 +296,19 @@ final class RaftLog {
     /** True when a configuration change may be committed and not yet applied here: the set of voters is then unknown. */
     boolean hasUnappliedConfChange() {
         long seen = loadedPage.isEmpty() ? applying : loadedPage.getLast().index();
-        return seen < window.base() || (!confChanges.isEmpty() && confChanges.first() <= commit);
+        return seen < lastUnseen || (!confChanges.isEmpty() && confChanges.first() <= commit);
     }
 
     /** Drops entries up to an index from memory that are committed, durable and handed out, as long as more than {@code maxBytes} are kept. */
     void trim(long maxIndex, long maxBytes) {
         window.shrink(Math.min(Math.min(applying, durable), Math.min(commit, maxIndex)), maxBytes);
+    }
+
+    /** As {@link #trim}, for the entries that a state machine at its limit cannot take yet. They are loaded again when it can. */
+    void trimBacklog(long maxBytes) {
+        if (applyingPaused) {
+            window.shrink(Math.min(durable, commit), maxBytes);
+        }
     }
 
     /** Notes that the log no longer has the entries up to here. */
@@ -316,6 +326,7 @@ final class RaftLog {
     void restore(Snapshot snapshot) {
         window.restart(new LogMark(snapshot.term(), snapshot.index()));
         confChanges.clear();
+        lastUnseen = snapshot.index();
         first = snapshot.index() + 1;
         commit = snapshot.index();
         durable = snapshot.index();

@@ -15,6 +15,7 @@ import io.tenon.api.consensus.SnapshotOutcome;
 import io.tenon.api.loop.Inbox;
 import io.tenon.api.loop.LoopHandle;
 import io.tenon.api.loop.LoopRole;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.raft.core.CoreOptions;
 import io.tenon.raft.core.InitialState;
@@ -56,9 +57,9 @@ public final class RaftDriver implements Consensus {
     /** Their payloads, which a peer with a stalled disk keeps in its heap. The limit allows 320 MiB/s at a round trip of 100 ms. */
     static final long INFLIGHT_BYTES = 32 << 20;
     /** Entries that are handed to the apply loop and not yet applied. */
-    public static final long APPLYING_BYTES = 16 << 20;
-    /** Committed entries that are kept in memory for slow peers. */
-    public static final long CACHE_BYTES = 16 << 20;
+    public static final long APPLYING_BYTES = Math.min(16 << 20, HeapBudget.PROPOSALS.bytes() / 4);
+    /** Committed entries that are kept in memory for slow peers, and for a slow apply loop. */
+    public static final long CACHE_BYTES = Math.min(16 << 20, HeapBudget.PROPOSALS.bytes());
 
     private final Inboxes inboxes = new Inboxes();
     private final RaftLoop loop;

@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.ConfState;
+import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -22,6 +24,8 @@ class EntryCacheTest {
 
     private final List<RaftCore> members = LongStream.of(1, 2, 3).mapToObj(EntryCacheTest::member).toList();
     private final List<Outbox.Load> loads = new ArrayList<>();
+    /** The entries that the second member gets while its state machine applies none; empty while it applies all. */
+    private Optional<List<Entry>> unapplied = Optional.empty();
 
     private static RaftCore member(long id) {
         var limits = new CoreOptions.Limits(1 << 20, 512, 0, 1 << 20, Long.MAX_VALUE, 16 << 20, 0);
@@ -37,7 +41,11 @@ class EntryCacheTest {
                 Outbox outbox = member.take();
                 loads.addAll(outbox.loads());
                 outbox.durable().ifPresent(member::step);
-                outbox.committed().forEach(entry -> member.step(new Input.Applied(entry.index())));
+                if (member == members.get(1) && unapplied.isPresent()) {
+                    unapplied.get().addAll(outbox.committed());
+                } else {
+                    outbox.committed().forEach(entry -> member.step(new Input.Applied(entry.index())));
+                }
                 Stream.concat(outbox.messages().stream(), outbox.whenDurable().stream()).filter(message -> message.to() <= maxReachableId)
                         .forEach(message -> members.get((int) message.to() - 1).step(new Input.Receive(message)));
             }
@@ -57,6 +65,30 @@ class EntryCacheTest {
         step(1, new Input.Tick(), 3);
         assertEquals(List.of(), loads);
         assertEquals(1 + PROPOSALS, members.getLast().lastIndex());
+    }
+
+    /** Commits 20 MB, which is more than the cache, and returns the last index that the second member's state machine has got. */
+    private long stallSecondMember() {
+        unapplied = Optional.of(new ArrayList<>());
+        for (int i = 0; i < 200; i++) {
+            step(1, new Input.Propose(List.of(PAYLOAD)), 2);
+        }
+        return unapplied.orElseThrow().getLast().index();
+    }
+
+    @Test
+    void backlogOfAStalledStateMachineIsLoadedAgain() {
+        long handedOut = stallSecondMember();
+        step(2, new Input.Applied(handedOut), 2);
+        assertEquals(List.of(handedOut + 1), loads.stream().filter(load -> load.peer() == 0).map(Outbox.Load::fromIndex).toList());
+    }
+
+    @Test
+    void memberWithABacklogOnDiskCampaigns() {
+        stallSecondMember();
+        long term = members.get(1).hardState().term();
+        step(2, new Input.Campaign(), 2);
+        assertEquals(term + 1, members.get(1).hardState().term());
     }
 
     @Test
