@@ -2,6 +2,7 @@ package io.tenon.lease;
 
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
+import java.util.function.IntUnaryOperator;
 
 /**
  * The keys of all leases. Each attachment is a place in columns: it is found by its key through open addressing, and is linked
@@ -34,6 +35,44 @@ final class Attachments {
 
     long heapBytes() {
         return (long) keys.length * PLACE_BYTES + (long) size * KEY_OBJECT_BYTES + keyBytes;
+    }
+
+    /** The heap for the next doubling of the columns. */
+    long reservedHeapBytes() {
+        return Math.max(0, 2L * size - keys.length) * PLACE_BYTES;
+    }
+
+    boolean isSparse() {
+        return LeaseTable.isSparse(size, keys.length);
+    }
+
+    /** The same attachments in columns of the smallest size. */
+    Attachments packed() {
+        Attachments packed = new Attachments();
+        for (int place = 0; place < used; place++) {
+            if (keys[place] != null) {
+                packed.attach(lease[place], keys[place]);
+            }
+        }
+        return packed;
+    }
+
+    /** The leases have got other places, all below {@code places}. */
+    void moveLeases(IntUnaryOperator newPlace, int places) {
+        int[] movedFirst = new int[places];
+        int[] movedCounts = new int[places];
+        for (int from = 0; from < first.length; from++) {
+            if (counts[from] > 0) {
+                int to = newPlace.applyAsInt(from);
+                movedFirst[to] = first[from];
+                movedCounts[to] = counts[from];
+                for (int at = first[from]; at != 0; at = next[at - 1]) {
+                    lease[at - 1] = to;
+                }
+            }
+        }
+        first = movedFirst;
+        counts = movedCounts;
     }
 
     int size() {

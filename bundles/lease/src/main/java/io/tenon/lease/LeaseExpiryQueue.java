@@ -1,6 +1,7 @@
 package io.tenon.lease;
 
 import java.util.Arrays;
+import java.util.function.IntUnaryOperator;
 
 /**
  * When to check each place of the {@link LeaseTable} next: a binary heap over places that can also take one out of its middle.
@@ -61,6 +62,15 @@ final class LeaseExpiryQueue {
             down(hole, last);
             up(position[last] - 1, last);
         }
+    }
+
+    /** The same deadlines for leases that have got other places. */
+    LeaseExpiryQueue moved(IntUnaryOperator newPlace) {
+        LeaseExpiryQueue moved = new LeaseExpiryQueue();
+        for (int at = 0; at < size; at++) {
+            moved.add(newPlace.applyAsInt(heap[at]), atNanos[heap[at]]);
+        }
+        return moved;
     }
 
     /** True when a place is due. */

@@ -150,7 +150,7 @@ public final class LeaseMachine extends LeaseCalls implements StateMachine, Expi
 
     @Override
     public long reservedHeapBytes() {
-        return lessor.table().reservedHeapBytes();
+        return lessor.table().reservedHeapBytes() + lessor.attachments().reservedHeapBytes();
     }
 
     private RequestHeader asRoot() {
@@ -232,6 +232,7 @@ public final class LeaseMachine extends LeaseCalls implements StateMachine, Expi
         }
         tickedNanos = atNanos;
         nowNanos = atNanos;
+        lessor.shrink();
         leaseRevoker.tick(atNanos);
         tick(atNanos);
     }

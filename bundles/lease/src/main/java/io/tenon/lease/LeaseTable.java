@@ -3,8 +3,8 @@ package io.tenon.lease;
 import java.util.Arrays;
 
 /**
- * Leases as columns: a lease is a small number, its place, which stays the same while the lease lives. About 60 bytes a lease, and no
- * object. Open addressing finds the place of an id. One owner.
+ * Leases as columns: a lease is a small number, its place, which stays the same until {@link Lessor#shrink}. About 60 bytes a lease, and
+ * no object. Open addressing finds the place of an id. One owner.
  *
  * <p>A place is free exactly when its {@code ttlSeconds} is 0; the hash index holds a place + 1, and is at most half full.
  */
@@ -13,10 +13,12 @@ final class LeaseTable {
     static final int NONE = -1;
     private static final int FIRST_CAPACITY = 16;
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
-    /** A place here, in the leader's queue of expiries, and in the attachments. */
-    private static final int PLACE_BYTES = 68;
-    /** A lease counts for a doubled table, and for the old one while it is copied. */
-    private static final int PLACES_PER_LEASE = 3;
+    /** A place here, in the leader's queue of expiries and times of checkpoints, and in the attachments. */
+    private static final int PLACE_BYTES = 76;
+    /** A lease counts for a doubled table, and for the longest old column while it is copied. */
+    private static final int LEASE_BYTES = 2 * PLACE_BYTES + Long.BYTES;
+    /** A smaller table does not shrink. */
+    private static final int MIN_SPARSE_CAPACITY = 1_024;
 
     private long[] ids = new long[FIRST_CAPACITY];
     private long[] ttlSeconds = new long[FIRST_CAPACITY];
@@ -40,10 +42,32 @@ final class LeaseTable {
 
     /** The heap that this many leases take and reserve. */
     static long neededBytesOf(long leases) {
-        return leases * PLACES_PER_LEASE * PLACE_BYTES;
+        return leases * LEASE_BYTES;
     }
 
-    /** The table never shrinks. */
+    /** Whether columns with this many entries and places should shrink. A table that has shrunk or grown is not sparse, so the cost is amortized. */
+    static boolean isSparse(int size, int capacity) {
+        return capacity >= MIN_SPARSE_CAPACITY && size <= capacity / 4;
+    }
+
+    boolean isSparse() {
+        return isSparse(size, ids.length);
+    }
+
+    /** The same leases in the same order, without free places between them. */
+    LeaseTable packed() {
+        LeaseTable packed = new LeaseTable();
+        packed.removals = removals;
+        for (int place = 0; place < used; place++) {
+            if (isLive(place)) {
+                int to = packed.add(ids[place], ttlSeconds[place]);
+                packed.checkpointSeconds[to] = checkpointSeconds[place];
+                packed.expiryNanos[to] = expiryNanos[place];
+            }
+        }
+        return packed;
+    }
+
     long heapBytes() {
         return heapBytesOf(ids.length);
     }

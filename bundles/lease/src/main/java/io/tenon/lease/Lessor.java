@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntConsumer;
+import java.util.function.IntUnaryOperator;
 
 /**
  * All leases, their keys, and their expiry while this member leads. Knows neither log nor rows nor clock. Called on the apply loop.
@@ -30,7 +31,7 @@ final class Lessor {
     private final LeaseCounts counts = new LeaseCounts();
     private LeaseTable table = new LeaseTable();
     private Attachments attachments = new Attachments();
-    private final LeaseExpiryQueue expiryQueue = new LeaseExpiryQueue();
+    private LeaseExpiryQueue expiryQueue = new LeaseExpiryQueue();
     /** By place: when the next checkpoint is due; only kept when checkpoints are on. */
     private long[] checkpointAtNanos = {};
     private boolean leads;
@@ -43,7 +44,30 @@ final class Lessor {
     void clear() {
         table = new LeaseTable();
         attachments = new Attachments();
+        expiryQueue = new LeaseExpiryQueue();
+        checkpointAtNanos = new long[0];
         follow();
+    }
+
+    /** Frees the memory of removed leases and detached keys, if they were the most. Leases may get other places, so the caller must not hold one. */
+    void shrink() {
+        if (table.isSparse()) {
+            LeaseTable old = table;
+            table = old.packed();
+            IntUnaryOperator newPlace = place -> table.find(old.id(place));
+            attachments.moveLeases(newPlace, table.size());
+            expiryQueue = expiryQueue.moved(newPlace);
+            long[] oldCheckpoints = checkpointAtNanos;
+            checkpointAtNanos = new long[table.size()];
+            for (int place = 0; place < Math.min(old.places(), oldCheckpoints.length); place++) {
+                if (old.isLive(place)) {
+                    checkpointAtNanos[newPlace.applyAsInt(place)] = oldCheckpoints[place];
+                }
+            }
+        }
+        if (attachments.isSparse()) {
+            attachments = attachments.packed();
+        }
     }
 
     /** Thread-safe. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -43,6 +44,38 @@ class LeaseTableTest {
             table.remove(table.find(id));
         }
         assertEquals(0, table.reservedHeapBytes());
+    }
+
+    @Test
+    void attachmentsReserveTheGrowthOfTheirColumns() {
+        Attachments attachments = new Attachments();
+        for (int key = 0; key < 1024; key++) {
+            attachments.attach(0, ByteString.copyFromUtf8("k" + key));
+        }
+        long reserved = attachments.heapBytes() + attachments.reservedHeapBytes();
+        attachments.attach(0, ByteString.copyFromUtf8("last"));
+        assertEquals((double) reserved, (double) attachments.heapBytes(), 100);
+    }
+
+    @Test
+    void tablesShrinkAndKeepTheRemainingLeases() {
+        LeaseNode node = new LeaseNode(LeaseModelTest.Checkpoints.IN_MEMORY.terms());
+        node.node.leadershipChanged(true);
+        for (long id = 1; id <= 5_000; id++) {
+            node.grant(id, id % 1_000 == 0 ? id / 50 : 5).answer();
+            node.put("key" + id, id);
+        }
+        long fullBytes = node.machine.heapBytes();
+        node.pass(Duration.ofSeconds(15));
+        assertTrue(node.machine.heapBytes() < fullBytes / 10, node.machine.heapBytes() + " of " + fullBytes);
+        for (long id = 1_000; id <= 5_000; id += 1_000) {
+            assertEquals(id, node.machine.leaseOf(ByteString.copyFromUtf8("key" + id)));
+            assertEquals(List.of(ByteString.copyFromUtf8("key" + id)), node.timeToLive(id).answer().getKeysList());
+            assertEquals(4, (double) node.timeToLive(id).answer().getTTL(), 1);
+            node.pass(Duration.ofSeconds(20));
+            assertFalse(node.machine.exists(id));
+        }
+        assertEquals(Map.of(), node.keyspace.leaseOfKey);
     }
 
     @Test
