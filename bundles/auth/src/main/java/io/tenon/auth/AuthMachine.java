@@ -206,7 +206,7 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
 
     @Override
     public long heapBytes() {
-        return state.heapBytes();
+        return state.heapBytes() + tokens.heapBytes();
     }
 
     private void begin(Ports ports) {
@@ -291,7 +291,7 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
     @Override
     public void tick(ApplyContext context, long nowNanos) {
         appliedIndex = context.mark().index();
-        if (tokens.size() > 0 && nowNanos - sweepAtNanos >= 0) {
+        if (tokens.heapBytes() > 0 && nowNanos - sweepAtNanos >= 0) {
             sweepAtNanos = nowNanos + SWEEP_NANOS;
             tokens.sweep(nowNanos);
         }

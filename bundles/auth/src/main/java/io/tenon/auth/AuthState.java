@@ -9,9 +9,7 @@ import io.tenon.wire.authpb.UserAddOptions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
@@ -32,8 +30,8 @@ final class AuthState implements AuthData {
 
     private final TreeMap<ByteString, User> users = new TreeMap<>(IN_BYTE_ORDER);
     private final TreeMap<ByteString, Role> roles = new TreeMap<>(IN_BYTE_ORDER);
-    /** By user; computed on first use, cleared at every change. */
-    private final Map<ByteString, RangePermissions> access = new HashMap<>();
+    /** Cleared at every change. */
+    private final PermissionCache access = new PermissionCache();
     private volatile boolean enabled;
     private volatile long revision = FIRST_REVISION;
     private long heapBytes;
@@ -170,7 +168,7 @@ final class AuthState implements AuthData {
 
     @Override
     public RangePermissions access(User user) {
-        return access.computeIfAbsent(user.getName(), name -> RangePermissions.of(user, this));
+        return access.of(user, this);
     }
 
     /** The current state, for other threads. */

@@ -5,7 +5,6 @@ import io.tenon.wire.authpb.Role;
 import io.tenon.wire.authpb.User;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Users and roles at one index, published by the apply loop for all other threads. Immutable, except that a user's permissions are computed on first
@@ -20,7 +19,7 @@ final class AuthView implements AuthData {
     private final long revision;
     private final Map<ByteString, User> users;
     private final Map<ByteString, Role> roles;
-    private final Map<ByteString, RangePermissions> access = new ConcurrentHashMap<>();
+    private final PermissionCache access = new PermissionCache();
 
     /** Whether there is a state here, and whether auth is on. */
     enum Standing { NONE, OFF, ON }
@@ -62,6 +61,6 @@ final class AuthView implements AuthData {
 
     @Override
     public RangePermissions access(User user) {
-        return access.computeIfAbsent(user.getName(), name -> RangePermissions.of(user, this));
+        return access.of(user, this);
     }
 }

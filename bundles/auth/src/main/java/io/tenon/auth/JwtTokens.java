@@ -3,6 +3,7 @@ package io.tenon.auth;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.config.Compat;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.wire.etcdserverpb.RequestHeader;
 import java.security.Key;
 import java.time.Duration;
@@ -24,8 +25,8 @@ import org.jose4j.lang.JoseException;
  */
 final class JwtTokens implements TokenProvider {
     static final Refusal VERIFY_ONLY = Refusal.unknown("auth: token signing attempted with verify-only key");
-    /** The size of the cache of tokens with a valid signature, about 16,000 of the usual length. Checking a signature takes too long for an event loop. */
-    static final int MOST_CHECKED_BYTES = 8 << 20;
+    /** The size of the cache of tokens with a valid signature, 16,000 usual ones at most. Checking a signature takes too long for an event loop. */
+    static final int MOST_CHECKED_BYTES = (int) Math.min(8 << 20, HeapBudget.STATE.bytes() / 32);
     /** Heap of a cached token without its text. */
     private static final int ENTRY_BYTES = 256;
     private static final String USER = "username";

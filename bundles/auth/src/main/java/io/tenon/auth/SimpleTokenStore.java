@@ -2,6 +2,7 @@ package io.tenon.auth;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.loop.ExpiryClock;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.wire.etcdserverpb.RequestHeader;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
@@ -18,8 +19,10 @@ import java.util.function.LongSupplier;
  * only in memory. Only the apply loop adds, removes and sweeps them. Any thread may use one, which only moves its deadline.
  */
 final class SimpleTokenStore {
-    /** Beyond this limit, a new token replaces one that was not used recently. */
-    static final int MOST = 262_144;
+    /** Beyond this limit, a new token replaces others that were not used recently. The alarm NOSPACE does not stop logins. */
+    static final long MAX_BYTES = HeapBudget.STATE.bytes() / 16;
+    /** The objects of a token, without its text and the name of its user. */
+    private static final int ENTRY_BYTES = 176;
     /** Tokens that are searched for one that was not used recently; after that, the next one is dropped. */
     private static final int MOST_LOOKS = 64;
 
@@ -29,6 +32,8 @@ final class SimpleTokenStore {
     private final Map<String, Entry> held = new ConcurrentHashMap<>();
     /** All tokens, and some that were removed, in the order in which the apply loop checks them next. Owned by the apply loop. */
     private final ArrayDeque<Entry> looks = new ArrayDeque<>();
+    /** The heap that the entries of {@link #looks} take. Owned by the apply loop. */
+    private long heapBytes;
 
     private static final class Entry {
         final String token;
@@ -44,6 +49,10 @@ final class SimpleTokenStore {
             this.deadlineNanos = deadlineNanos;
             this.lookAtNanos = deadlineNanos;
         }
+
+        long heapBytes() {
+            return (long) ENTRY_BYTES + token.length() + user.size();
+        }
     }
 
     SimpleTokenStore(long ttlNanos, ExpiryClock clock) {
@@ -52,27 +61,33 @@ final class SimpleTokenStore {
     }
 
     void assign(String token, ByteString user, long loopNanos) {
-        if (held.size() >= MOST) {
-            makeRoom();
-        }
         add(new Entry(token, user, clock.nanos(loopNanos) + ttlNanos));
     }
 
     private void add(Entry one) {
+        makeRoom(one.heapBytes());
         held.put(one.token, one);
         looks.add(one);
+        heapBytes += one.heapBytes();
     }
 
-    private void makeRoom() {
+    private void makeRoom(long bytes) {
         int looksLeft = MOST_LOOKS;
-        for (Entry oldest = looks.poll(); oldest != null; oldest = looks.poll()) {
+        while (heapBytes + bytes > MAX_BYTES && !looks.isEmpty()) {
+            Entry oldest = looks.poll();
             boolean used = oldest.deadlineNanos != oldest.lookAtNanos;
             if (used && looksLeft-- > 0) {
                 lookAgain(oldest);
-            } else if (held.remove(oldest.token, oldest)) {
-                return;
+            } else {
+                drop(oldest);
             }
         }
+    }
+
+    /** @param one was taken from {@link #looks} */
+    private void drop(Entry one) {
+        held.remove(one.token, one);
+        heapBytes -= one.heapBytes();
     }
 
     private void lookAgain(Entry one) {
@@ -95,9 +110,9 @@ final class SimpleTokenStore {
         long nowNanos = clock.nanos(loopNanos);
         while (!looks.isEmpty() && nowNanos - looks.peek().lookAtNanos >= 0) {
             Entry one = looks.poll();
-            if (nowNanos - one.deadlineNanos >= 0) {
-                held.remove(one.token, one);
-            } else if (held.get(one.token) == one) {
+            if (nowNanos - one.deadlineNanos >= 0 || held.get(one.token) != one) {
+                drop(one);
+            } else {
                 lookAgain(one);
             }
         }
@@ -110,6 +125,11 @@ final class SimpleTokenStore {
     void clear() {
         held.clear();
         looks.clear();
+        heapBytes = 0;
+    }
+
+    long heapBytes() {
+        return heapBytes;
     }
 
     int size() {

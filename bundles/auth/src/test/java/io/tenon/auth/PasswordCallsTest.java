@@ -193,18 +193,34 @@ class PasswordCallsTest {
     @Test
     void usedTokenOutlivesIdleToken() {
         SimpleTokenStore tokens = new SimpleTokenStore(100, ExpiryClock.REAL);
-        for (int i = 0; i < SimpleTokenStore.MOST; i++) {
-            tokens.assign("t" + i, bytes("u"), 0);
+        tokens.assign("t10000000", bytes("u"), 0);
+        long maxTokens = SimpleTokenStore.MAX_BYTES / tokens.heapBytes();
+        for (int i = 1; i < maxTokens; i++) {
+            tokens.assign("t" + (10_000_000 + i), bytes("u"), 0);
         }
-        assertTrue(tokens.use("t0", 1).isPresent());
-        tokens.assign("another", bytes("u"), 1);
-        assertEquals(SimpleTokenStore.MOST, tokens.size());
-        assertTrue(tokens.use("t0", 2).isPresent());
-        assertTrue(tokens.use("t1", 2).isEmpty());
+        assertTrue(tokens.use("t10000000", 1).isPresent());
+        tokens.assign("t20000000", bytes("u"), 1);
+        assertEquals(maxTokens, tokens.size());
+        assertTrue(tokens.use("t10000000", 2).isPresent());
+        assertTrue(tokens.use("t10000001", 2).isEmpty());
         tokens.sweep(100);
         assertEquals(2, tokens.size());
         tokens.sweep(202);
         assertEquals(0, tokens.size());
+        assertEquals(0, tokens.heapBytes());
+    }
+
+    @Test
+    void tokensOfALongUserNameAreLimitedByBytes() {
+        SimpleTokenStore tokens = new SimpleTokenStore(100, ExpiryClock.REAL);
+        ByteString user = bytes("u".repeat((int) (SimpleTokenStore.MAX_BYTES / 10)));
+        for (int i = 0; i < 100; i++) {
+            tokens.assign("t" + i, user, 0);
+        }
+        assertEquals(9, tokens.size());
+        tokens.dropOf(user);
+        tokens.sweep(100);
+        assertEquals(0, tokens.heapBytes());
     }
 
     private RecordedReply<AuthUserAddResponse> add(AuthUserAddRequest.Builder request) {
