@@ -3,6 +3,7 @@ package io.tenon.mvcc;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.loop.WorkerPool;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.mvcc.index.RevisionRow;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.spi.state.ApplyContext;
@@ -253,8 +254,8 @@ final class Compaction {
      * <p>Owned by the apply loop.
      */
     private static final class CompactedRows {
-        /** Some 40 bytes each. */
-        private static final int MOST = 1 << 18;
+        private static final int ROW_BYTES = 40;
+        private static final long MOST = Math.min(1 << 18, HeapBudget.TASK.bytes() / 8 / ROW_BYTES);
 
         /** By their oldest row. */
         private final PriorityQueue<Slice> slices = new PriorityQueue<>(Comparator.comparing(Slice::oldest, Arrays::compareUnsigned));

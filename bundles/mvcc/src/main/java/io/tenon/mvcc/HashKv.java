@@ -1,5 +1,6 @@
 package io.tenon.mvcc;
 
+import io.tenon.mvcc.index.HeldIndexes;
 import io.tenon.mvcc.index.KeyVersion;
 import io.tenon.mvcc.index.RevisionRow;
 import io.tenon.mvcc.index.RowSummaries;
@@ -59,18 +60,32 @@ final class HashKv {
         return any[0];
     }
 
-    /** The answer to a request with this revision. For a negative one, etcd hashes no rows, even after compactions. */
-    static Hash asked(MvccView view, long requested) {
-        return of(view, requested < 0 ? BEFORE_ALL : view.readRevision(requested), view.compactRevision());
+    /**
+     * The answer to a request with this revision. For a negative one, etcd hashes no rows, even after compactions.
+     *
+     * @throws io.tenon.api.RefusedException also if the heap has no space for the view beside a keyspace that changes
+     */
+    static Hash asked(MvccView view, long requested, HeldIndexes indexes) {
+        try (HeldIndexes.Hold hold = indexes.hold(view.index())) {
+            return over(view, requested < 0 ? BEFORE_ALL : view.readRevision(requested), view.compactRevision()).ofRows(hold::view);
+        }
     }
 
     static Hash of(MvccView view, long revision, long compactRevision) {
-        return new HashKv(view, revision, compactRevision, hasKey(view, revision) ? Kept.SOME_ROWS : Kept.NOTHING).ofRows();
+        return over(view, revision, compactRevision).ofRows(() -> { });
     }
 
-    private Hash ofRows() {
+    private static HashKv over(MvccView view, long revision, long compactRevision) {
+        return new HashKv(view, revision, compactRevision, hasKey(view, revision) ? Kept.SOME_ROWS : Kept.NOTHING);
+    }
+
+    /** @param beforeRow ends the reading by an exception */
+    private Hash ofRows(Runnable beforeRow) {
         crc.update(Bucket.KEY.bucketName().getBytes(StandardCharsets.US_ASCII));
-        view.rows().scan(Bucket.KEY, new byte[0], RowKeys.first(revision + 1), this::row);
+        view.rows().scan(Bucket.KEY, new byte[0], RowKeys.first(revision + 1), (rowKey, value) -> {
+            beforeRow.run();
+            return row(rowKey, value);
+        });
         return new Hash(revision, (int) crc.getValue(), compactRevision);
     }
 
@@ -84,7 +99,7 @@ final class HashKv {
         SummaryView summaries = view.summaries();
         Kept kept = hasKey(view, revision) || hasTombstoneAt(view, revision) ? Kept.SOME_ROWS : Kept.NOTHING;
         if (!summaries.isKnown() || kept == Kept.NOTHING) {
-            return new HashKv(view, revision, compactRevision, kept).ofRows();
+            return new HashKv(view, revision, compactRevision, kept).ofRows(() -> { });
         }
         BitSet newest = new BitSet();
         view.index().scan(new byte[0], new byte[0], revision, key -> {

@@ -144,33 +144,16 @@ abstract class KeyValueService implements KeyValues {
     }
 
     /** The reply of an entry whose response may lack rows: they are read now that readers see them. */
-    private record AppliedReply<T extends MessageLite>(KeyValueService service, Reply<T> reply) implements Reply<Object> {
-
-        @Override
-        @SuppressWarnings("unchecked") // The answer's type follows from the request's body.
-        public void accept(Object response) {
+    @SuppressWarnings("unchecked") // The answer's type follows from the request's body.
+    private <T extends MessageLite> Reply<Object> appliedReply(Reply<T> reply) {
+        return reply.step(response -> {
             if (response instanceof PartialResponse missing) {
-                LongRead read = LongRead.later(service.longReads, missing, service.reads.newest());
+                LongRead read = LongRead.later(longReads, missing, reads.newest());
                 read.answer(reply, read::response);
             } else {
                 reply.accept((T) response);
             }
-        }
-
-        @Override
-        public boolean isWanted() {
-            return reply.isWanted();
-        }
-
-        @Override
-        public void onWork(long nanos) {
-            reply.onWork(nanos);
-        }
-
-        @Override
-        public void refuse(Refusal refusal) {
-            reply.refuse(refusal);
-        }
+        });
     }
 
     @Override
@@ -228,7 +211,7 @@ abstract class KeyValueService implements KeyValues {
     private void proposePut(PutRequest request, CallContext context, Reply<PutResponse> reply) {
         InternalRaftRequest entry = context.entry().setPut(request).build();
         if (request.getPrevKv()) {
-            proposals.propose(entry, new AppliedReply<>(this, reply));
+            proposals.propose(entry, appliedReply(reply));
         } else {
             proposals.propose(entry, reply);
         }
@@ -256,7 +239,7 @@ abstract class KeyValueService implements KeyValues {
 
     /** @param elsewhere begins the call again at the next version of this bundle: after the handover, only that one can check the precondition */
     private <T extends MessageLite> void propose(InternalRaftRequest entry, Precondition precondition, Reply<T> reply, Runnable elsewhere) {
-        Reply<Object> applied = new AppliedReply<>(this, reply);
+        Reply<Object> applied = appliedReply(reply);
         if (precondition == Precondition.NONE) {
             proposals.propose(entry, applied);
             return;
@@ -477,7 +460,7 @@ abstract class KeyValueService implements KeyValues {
     public void hashKv(HashKVRequest request, CallContext context, Reply<HashKVResponse> reply) {
         Function<MvccView, HashKVResponse> read = view -> {
             long startNanos = System.nanoTime();
-            HashKv.Hash hash = hashes.at(request.getRevision()).orElseGet(() -> HashKv.asked(view, request.getRevision()));
+            HashKv.Hash hash = hashes.at(request.getRevision()).orElseGet(() -> HashKv.asked(view, request.getRevision(), reads.heldIndexes()));
             counts.hashed(System.nanoTime() - startNanos);
             HashKVResponse.Builder response = HashKVResponse.newBuilder().setHeader(proposals.header(view.revision()))
                     .setHash(hash.hash()).setCompactRevision(hash.compactRevision());

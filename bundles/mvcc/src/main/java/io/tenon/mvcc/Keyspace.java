@@ -39,6 +39,8 @@ public final class Keyspace {
     private AtomicReference<IndexView> frozen = new AtomicReference<>(IndexView.empty());
     /** Does nothing while readers still have the view of another keyspace, which this one replaces. */
     private Consumer<IndexView> readers = _ -> { };
+    private Consumer<IndexView> onManyChanges = _ -> { };
+    private long changes;
     private int unsharedChanges;
     private long unsharedKeyBytes;
 
@@ -129,11 +131,19 @@ public final class Keyspace {
         readers = receiver;
     }
 
+    /** The receiver gets the current index after every {@value #MAX_UNSHARED_CHANGES} changes. */
+    void onManyChanges(Consumer<IndexView> receiver) {
+        onManyChanges = receiver;
+    }
+
     /** Called after each change of the index. Bounds the old nodes that stay in memory, however many changes come before the next {@link #freeze}. */
     void changed(byte[] key) {
         unsharedKeyBytes += key.length;
         if (++unsharedChanges >= MAX_UNSHARED_CHANGES || unsharedKeyBytes >= MAX_UNSHARED_KEY_BYTES) {
             readers.accept(share());
+        }
+        if (++changes % MAX_UNSHARED_CHANGES == 0) {
+            onManyChanges.accept(index.current());
         }
     }
 

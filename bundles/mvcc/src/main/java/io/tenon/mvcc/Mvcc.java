@@ -16,14 +16,11 @@ import io.tenon.api.memory.StateTooLargeException;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
-import io.tenon.mvcc.index.IndexView;
 import io.tenon.mvcc.index.KeyIndex;
-import io.tenon.mvcc.index.RevisionRow;
 import io.tenon.mvcc.index.RowSummaries;
 import io.tenon.mvcc.read.LongRead;
 import io.tenon.mvcc.read.MvccView;
 import io.tenon.mvcc.read.Reads;
-import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.mvcc.read.WriteResponses;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.kv.DeleteCheck;
@@ -39,14 +36,11 @@ import io.tenon.spi.state.RowComparison;
 import io.tenon.spi.state.Rows;
 import io.tenon.spi.state.StateMachine;
 import io.tenon.spi.storage.Bucket;
-import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineView;
-import io.tenon.spi.storage.RowKeys;
 import io.tenon.wire.etcdserverpb.CompactionResponse;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.RangeResponse;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -323,6 +317,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         reads.publish(view);
         responses.onPublished();
         keyspace.onLaterIndex(reads::replaceIndex);
+        keyspace.onManyChanges(reads.heldIndexes()::check);
         deleteChecks.onViewPublished();
         writeChecks.onViewPublished();
     }
@@ -335,6 +330,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
         compaction.published(reads.newest());
         historyKeepers.tick(nowNanos, keyspace.revision(), () -> isLearner(context));
         compaction.tick(context, nowNanos);
+        reads.heldIndexes().check(keyspace.index().current());
         followRetention();
         autoCompaction.tick(nowNanos, keyspace.revision());
     }
@@ -421,7 +417,7 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
 
     @Override
     public Optional<RowComparison> comparison() {
-        return Optional.of(new IndexComparison(keyspace.index().freeze(), compaction.forgotten()));
+        return Optional.of(new IndexComparison(reads.heldIndexes().hold(keyspace.index().freeze()), compaction.forgotten()));
     }
 
     /** What readers see, for the other services of this bundle. */
@@ -447,43 +443,6 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
             waiter.reply().accept(waiter.answer()); // the new version of the bundle removes the rows, but does not know this caller
         } else {
             compaction.whenGone(waiter);
-        }
-    }
-
-    /**
-     * Compares rows with the index: each row must be a revision that the index knows of its key, and the index must know no more than there are
-     * rows. Rows are distinct, so together that means that each entry of the index has its row. Rows that a compaction is about to remove do not count.
-     */
-    private static final class IndexComparison implements RowComparison {
-        private final IndexView index;
-        private final byte[][] forgotten;
-        private long rows;
-
-        /** @param forgotten sorted keys of rows that the index no longer has */
-        IndexComparison(IndexView index, byte[][] forgotten) {
-            this.index = index;
-            this.forgotten = forgotten;
-        }
-
-        @Override
-        public void row(byte[] rowKey, byte[] value) {
-            if (forgotten.length > 0 && Arrays.binarySearch(forgotten, rowKey, Arrays::compareUnsigned) >= 0) {
-                return;
-            }
-            RevisionRow row = new RevisionRow(RowKeys.main(rowKey), RowKeys.sub(rowKey), RowKeys.isTombstone(rowKey));
-            if (!index.knows(StoredKeyValue.parse(value).keyBytes(), row)) {
-                throw new EngineCorruptException("the row of revision " + row.main() + "/" + row.sub() + " is not in the index");
-            }
-            rows++;
-        }
-
-        @Override
-        public Agreement end() {
-            long revisions = index.revisionCount();
-            if (revisions != rows) {
-                throw new EngineCorruptException("the index has " + revisions + " revisions, and there are rows of " + rows);
-            }
-            return new Agreement(index.size(), revisions);
         }
     }
 

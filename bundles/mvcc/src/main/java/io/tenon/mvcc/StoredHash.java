@@ -1,6 +1,7 @@
 package io.tenon.mvcc;
 
 import com.google.protobuf.ByteString;
+import io.tenon.mvcc.index.HeldIndexes;
 import io.tenon.spi.state.LeasePort;
 import io.tenon.spi.state.Rows;
 import io.tenon.spi.storage.Bucket;
@@ -26,7 +27,7 @@ public record StoredHash(int hash, long revision, long compactRevision) {
      * @throws io.tenon.api.RefusedException the revision was compacted, or is yet to come
      */
     public static StoredHash of(EngineView view, long revision) {
-        HashKv.Hash hash = HashKv.asked(Restore.from(view, NoLeases.INSTANCE).keyspace().freeze(new ViewRows(view)), revision);
+        HashKv.Hash hash = HashKv.asked(Restore.from(view, NoLeases.INSTANCE).keyspace().freeze(new ViewRows(view)), revision, new HeldIndexes());
         return new StoredHash(hash.hash(), hash.revision(), hash.compactRevision());
     }
 

@@ -24,6 +24,8 @@ final class Leaf extends IndexNode {
 
     /** A {@link KeyBlock}. */
     private byte[] keys = KeyBlock.EMPTY;
+    /** The epoch in which {@link #keys} was made. Only its lower half fits into the object; the difference of two epochs is right all the same. */
+    private int keysEpoch;
     private byte[] runs = NO_RUNS;
     /** For each key, ascending from 0. */
     private char[] runStarts = NO_STARTS;
@@ -36,6 +38,7 @@ final class Leaf extends IndexNode {
 
     Leaf(long epoch) {
         super(epoch);
+        keysEpoch = (int) epoch;
         heapBytes = bytesWithoutHistories();
     }
 
@@ -67,6 +70,7 @@ final class Leaf extends IndexNode {
         Leaf copy = new Leaf(writerEpoch);
         copy.copySums(this);
         copy.keys = keys;
+        copy.keysEpoch = keysEpoch;
         copy.runs = runs;
         copy.runStarts = runStarts;
         copy.histories = histories;
@@ -81,6 +85,11 @@ final class Leaf extends IndexNode {
     /** A {@link KeyBlock}. */
     byte[] keys() {
         return keys;
+    }
+
+    /** The heap that the keys take if they have not changed since the end of an epoch, and 0 otherwise. */
+    long keyBytesSince(long earlierEpoch) {
+        return keysEpoch - (int) earlierEpoch <= 0 ? arrayBytes(keys.length) : 0;
     }
 
     byte[] key(int i) {
@@ -156,6 +165,7 @@ final class Leaf extends IndexNode {
         heapBytes -= bytesWithoutHistories();
         int count = count();
         keys = KeyBlock.with(keys, i, key);
+        keysEpoch = (int) epoch;
         char[] starts = Arrays.copyOf(runStarts, count + 1);
         for (int k = i; k < count; k++) {
             starts[k + 1] = (char) (runStarts[k] + runLength);
@@ -188,6 +198,7 @@ final class Leaf extends IndexNode {
         int count = count() - 1;
         int runLength = runStart(i + 1) - runStart(i);
         keys = KeyBlock.without(keys, i);
+        keysEpoch = (int) epoch;
         spliceRuns(runStart(i), runStart(i + 1), NO_RUNS, 0);
         char[] starts = Arrays.copyOf(runStarts, count);
         for (int k = i; k < count; k++) {

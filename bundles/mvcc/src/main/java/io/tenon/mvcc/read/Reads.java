@@ -10,6 +10,7 @@ import io.tenon.api.loop.Inbox;
 import io.tenon.api.loop.ShortReads;
 import io.tenon.api.loop.WorkerPool;
 import io.tenon.api.status.BundleFaults;
+import io.tenon.mvcc.index.HeldIndexes;
 import io.tenon.mvcc.index.IndexView;
 import io.tenon.spi.state.Rows;
 import io.tenon.spi.storage.Bucket;
@@ -46,6 +47,7 @@ public final class Reads {
     private final Inbox<Attempt<?>> parked = new Inbox<>(MOST_PARKED);
     /** The pins of the responses that clients are receiving. */
     private final Set<ViewPin> holds = ConcurrentHashMap.newKeySet();
+    private final HeldIndexes heldIndexes = new HeldIndexes();
     private volatile boolean retired;
     private volatile MvccView newest = new MvccView(IndexView.empty(), NoRows.NO_ROWS, MvccView.FIRST_REVISION, MvccView.NEVER_COMPACTED);
 
@@ -108,7 +110,7 @@ public final class Reads {
      * @param view     has the rows, and the caller has acquired it
      */
     public ViewPin hold(long revision, MvccView view) {
-        ViewPin viewPin = new ViewPin(revision);
+        ViewPin viewPin = new ViewPin(revision, heldIndexes);
         holds.add(viewPin);
         if (retired || viewPin.isHurtBy(newest.compactRevision())) {
             viewPin.keep(view, System.nanoTime());
@@ -119,6 +121,11 @@ public final class Reads {
     void release(ViewPin viewPin) {
         holds.remove(viewPin);
         viewPin.release();
+    }
+
+    /** A reader that keeps a view for long registers it here. */
+    public HeldIndexes heldIndexes() {
+        return heldIndexes;
     }
 
     public MvccView newest() {

@@ -1,5 +1,6 @@
 package io.tenon.mvcc.read;
 
+import io.tenon.mvcc.index.HeldIndexes;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -13,7 +14,9 @@ import java.util.Optional;
 final class ViewPin {
     static final Duration LONGEST_OWN = Duration.ofSeconds(60);
     private final long revision;
+    private final HeldIndexes indexes;
     private Optional<MvccView> own = Optional.empty();
+    private Optional<HeldIndexes.Hold> ownIndex = Optional.empty();
     private long ownUntilNanos;
     private State state = State.NEWEST;
 
@@ -21,8 +24,9 @@ final class ViewPin {
     private enum State { NEWEST, OWN, OVER }
 
     /** @param revision compactions up to this one take none of the rows */
-    ViewPin(long revision) {
+    ViewPin(long revision, HeldIndexes indexes) {
         this.revision = revision;
+        this.indexes = indexes;
     }
 
     /** True if this compaction removes rows that the answer needs. */
@@ -34,6 +38,7 @@ final class ViewPin {
     synchronized void keep(MvccView view, long nowNanos) {
         if (state == State.NEWEST && view.rows().acquire()) {
             own = Optional.of(view);
+            ownIndex = Optional.of(indexes.hold(view.index(), this::release));
             ownUntilNanos = nowNanos + LONGEST_OWN.toNanos();
             state = State.OWN;
         }
@@ -59,6 +64,7 @@ final class ViewPin {
     synchronized void release() {
         own.ifPresent(view -> view.rows().release());
         own = Optional.empty();
+        ownIndex.ifPresent(HeldIndexes.Hold::close);
         state = State.OVER;
     }
 }

@@ -1,5 +1,6 @@
 package io.tenon.runtime.member.verify;
 
+import io.tenon.api.RefusedException;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.loop.Loop;
 import io.tenon.api.loop.LoopHandle;
@@ -47,6 +48,10 @@ final class StoreCheckLoop implements Loop {
     private volatile boolean cancelled;
 
     private record Scan(EngineView view, RowCursor cursor, Optional<RowComparison> comparison) {
+        void close() {
+            view.close();
+            comparison.ifPresent(RowComparison::close);
+        }
     }
 
     StoreCheckLoop(NodeParts node, long bytesPerSecond) {
@@ -71,11 +76,15 @@ final class StoreCheckLoop implements Loop {
         }
         Optional<RowComparison> comparison = node.machines().keyspace().comparison();
         node.storage().viewAt(node.applyLoop().applied(), node.host().nowNanos(), new StorageCoordinator.Outcome<>(view -> {
-            if (!scan.complete(Optional.of(new Scan(view, RowCursor.ofFiles(view), comparison)))) {
-                view.close();
+            Scan opened = new Scan(view, RowCursor.ofFiles(view), comparison);
+            if (!scan.complete(Optional.of(opened))) {
+                opened.close();
             }
             handle.join().wake();
-        }, () -> scan.complete(Optional.empty())));
+        }, () -> {
+            comparison.ifPresent(RowComparison::close);
+            scan.complete(Optional.empty());
+        }));
     }
 
     StoreCheck progress() {
@@ -128,6 +137,8 @@ final class StoreCheckLoop implements Loop {
             return read(from);
         } catch (EngineClosedException gone) {
             return interrupted(Phase.FAILED, GONE);
+        } catch (RefusedException refused) {
+            return interrupted(Phase.FAILED, refused.refusal().text());
         } catch (RuntimeException failure) {
             // Catches every error of the engine: only the check fails; the node continues.
             LOG.error("store check failed engine={}", progress.engine(), failure);
@@ -169,7 +180,7 @@ final class StoreCheckLoop implements Loop {
     private void end(StoreCheck result) {
         // A view that arrives after this is closed at once.
         if (!scan.complete(Optional.empty())) {
-            scan.resultNow().ifPresent(opened -> opened.view.close());
+            scan.resultNow().ifPresent(Scan::close);
             // The service keeps this check for its result. The scan would keep a frozen index in memory, and the classes of bundles after their update.
             scan.obtrudeValue(Optional.empty());
         }
