@@ -20,7 +20,7 @@ final class NodeTree {
     private static final String KEYS = "/1";
     /** The roots of the name spaces; {@code /0} is the membership's. */
     private static final List<String> READ_ONLY = List.of(NodePaths.ROOT, "/0", KEYS);
-    private static final long NODE_BYTES = 250;
+    static final long NODE_BYTES = 250;
     /** Limits for an answer from a tree with long paths: each node in it has its whole path, and it is written level by level on a usual stack. */
     private static final int MOST_ANSWER_LEVELS = 1000;
     private static final long MOST_ANSWER_BYTES = HeapBudget.V2_STORE.bytes() / 8;

@@ -7,6 +7,7 @@ import io.tenon.api.Slot;
 import io.tenon.api.StatusCode;
 import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.StateTooLargeException;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
@@ -108,12 +109,25 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
     public void restore(EngineView view, Ports ports) {
         tree.clear();
         rows.beginAnew();
+        long[] unloadedBytes = {0};
         view.scanVerified(Bucket.TENON_V2, (key, value) -> {
-            load(key, value);
+            if (tree.bytes() > StateTooLargeException.maxLoadedBytes()) {
+                unloadedBytes[0] += NodeTree.NODE_BYTES + key.length + value.length;
+            } else {
+                load(key, value);
+            }
             return true;
         });
+        if (unloadedBytes[0] > 0) {
+            throw new StateTooLargeException(tree.bytes() + unloadedBytes[0]);
+        }
         rows.loaded();
         watcherHub.beginAnew();
+    }
+
+    @Override
+    public long heapBytes() {
+        return tree.bytes();
     }
 
     /** Rows that are neither the index nor a node belong to other machines. */

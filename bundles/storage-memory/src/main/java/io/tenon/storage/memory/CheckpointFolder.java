@@ -1,5 +1,6 @@
 package io.tenon.storage.memory;
 
+import io.tenon.api.memory.StateTooLargeException;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.export.CanonicalReader;
 import io.tenon.spi.storage.export.CanonicalWriter;
@@ -52,7 +53,12 @@ final class CheckpointFolder implements AutoCloseable {
         try (InputStream in = new BufferedInputStream(new CheckedInputStream(Files.newInputStream(checkpoint), crc), READ_BUFFER_BYTES)) {
             MemoryState.Builder rows = new MemoryState.Builder(MemoryState.EMPTY);
             // No length in the file can exceed the size of the file.
-            new CanonicalReader(in, Files.size(checkpoint)).read(rows::put);
+            new CanonicalReader(in, Files.size(checkpoint)).read((bucket, key, value) -> {
+                rows.put(bucket, key, value);
+                if (rows.heapBytes() / MemoryState.COPIES > StateTooLargeException.maxLoadedBytes()) {
+                    throw new IOException(new StateTooLargeException(Math.max(rows.heapBytes(), MemoryState.COPIES * checkpointBytes())).getMessage());
+                }
+            });
             checksum = OptionalLong.of(crc.getValue());
             return rows.done();
         } catch (EngineCorruptException damage) {

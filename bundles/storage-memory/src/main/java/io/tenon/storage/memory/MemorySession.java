@@ -1,6 +1,8 @@
 package io.tenon.storage.memory;
 
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.StateTooLargeException;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
@@ -24,10 +26,12 @@ final class MemorySession implements EngineSession {
     private final HeldSnapshots<MemoryState> snapshots;
     private MemoryState saved;
     private volatile long checkpointBytes;
+    private volatile long heapBytes;
 
     MemorySession(CheckpointFolder folder) throws IOException {
         this.folder = folder;
         saved = folder.load();
+        heapBytes = saved.heapBytes();
         checkpointBytes = folder.checkpointBytes();
         guard = new SessionGuard(folder.path(), UnaryOperator.identity());
         snapshots = new HeldSnapshots<>(AppliedRows.read(folder.path(), saved.rows(Bucket.META)::get), saved, freed -> { });
@@ -40,7 +44,20 @@ final class MemorySession implements EngineSession {
 
     @Override
     public void commit(SealedBatch batch, LogMark applied) throws EngineException {
-        guard.write("commit to", () -> snapshots.publish(applied, snapshots.newest().with(batch, applied)));
+        guard.write("commit to", () -> {
+            MemoryState next = snapshots.newest().with(batch, applied);
+            // The kernel limits the store in use. A swap or a snapshot fills another one, which gets its place in the log last.
+            if (applied.equals(LogMark.ZERO) && next.heapBytes() > HeapBudget.STATE.bytes()) {
+                throw new IOException("the rows do not fit into the heap; use another engine, or more than " + StateTooLargeException.advice(next.heapBytes()));
+            }
+            snapshots.publish(applied, next);
+            heapBytes = next.heapBytes();
+        });
+    }
+
+    @Override
+    public long heapBytes() {
+        return heapBytes;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.tenon.storage.memory;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.BucketTally;
+import io.tenon.spi.storage.RowKeys;
 import io.tenon.spi.storage.RowVisitor;
 import io.tenon.spi.storage.SealedBatch;
 import io.tenon.spi.storage.export.ExportSource;
@@ -15,10 +16,15 @@ import java.util.Optional;
  * All rows at one commit. Immutable.
  *
  * @param sizeBytes of keys and values
+ * @param heapBytes as {@link io.tenon.spi.storage.EngineSession#heapBytes}
  */
-record MemoryState(Map<Bucket, SortedRows> buckets, long sizeBytes) implements ExportSource {
+record MemoryState(Map<Bucket, SortedRows> buckets, long sizeBytes, long heapBytes) implements ExportSource {
+    /** A row counts twice: for its tombstone, or for the rows of a snapshot that arrives beside it. So a tombstone does not count. */
+    static final int COPIES = 2;
+    /** The two arrays of a row, and its place in a block that is half full. */
+    private static final int ROW_BYTES = 56;
     private static final byte[] NO_BOUND = {};
-    static final MemoryState EMPTY = new MemoryState(Map.of(), 0);
+    static final MemoryState EMPTY = new MemoryState(Map.of(), 0, 0);
 
     SortedRows rows(Bucket bucket) {
         return buckets.getOrDefault(bucket, SortedRows.EMPTY);
@@ -32,6 +38,10 @@ record MemoryState(Map<Bucket, SortedRows> buckets, long sizeBytes) implements E
     @Override
     public BucketTally tally(Bucket bucket) {
         return rows(Bucket.TENON).get(BucketTally.key(bucket)).map(BucketTally::of).orElse(BucketTally.EMPTY);
+    }
+
+    private static long heapBytesOf(Bucket bucket, byte[] key, byte[] value) {
+        return bucket == Bucket.KEY && key.length == RowKeys.TOMBSTONE_BYTES ? 0 : COPIES * ((long) ROW_BYTES + key.length + value.length);
     }
 
     /** The rows after a batch. */
@@ -48,10 +58,16 @@ record MemoryState(Map<Bucket, SortedRows> buckets, long sizeBytes) implements E
         private final Map<Bucket, SortedRows.Builder> edits = new EnumMap<>(Bucket.class);
         private final Map<Bucket, BucketTally> tallies = new EnumMap<>(Bucket.class);
         private long sizeBytes;
+        private long heapBytes;
 
         Builder(MemoryState before) {
             this.before = before;
             sizeBytes = before.sizeBytes();
+            heapBytes = before.heapBytes();
+        }
+
+        long heapBytes() {
+            return heapBytes;
         }
 
         /** The rows put so far, with their tallies. */
@@ -60,7 +76,7 @@ record MemoryState(Map<Bucket, SortedRows> buckets, long sizeBytes) implements E
             Map<Bucket, SortedRows> buckets = new EnumMap<>(Bucket.class);
             buckets.putAll(before.buckets());
             edits.forEach((bucket, rowsBuilder) -> buckets.put(bucket, rowsBuilder.done()));
-            return new MemoryState(buckets, sizeBytes);
+            return new MemoryState(buckets, sizeBytes, heapBytes);
         }
 
         @Override
@@ -69,6 +85,7 @@ record MemoryState(Map<Bucket, SortedRows> buckets, long sizeBytes) implements E
             Optional<byte[]> old = edit(bucket).put(key, value);
             tallies.put(bucket, old.isPresent() ? tally.minus(key, old.get()) : tally);
             sizeBytes += value.length + (old.isPresent() ? -old.get().length : key.length);
+            heapBytes += heapBytesOf(bucket, key, value) - (old.isPresent() ? heapBytesOf(bucket, key, old.get()) : 0);
         }
 
         @Override
@@ -77,6 +94,7 @@ record MemoryState(Map<Bucket, SortedRows> buckets, long sizeBytes) implements E
             edit(bucket).remove(key).ifPresent(old -> {
                 tallies.put(bucket, tally.minus(key, old));
                 sizeBytes -= key.length + old.length;
+                heapBytes -= heapBytesOf(bucket, key, old);
             });
         }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
+import io.tenon.api.consensus.Stall;
 import io.tenon.runtime.member.apply.StateMemory;
 import io.tenon.spi.state.ApplyContext;
 import io.tenon.spi.state.Ports;
@@ -12,7 +13,9 @@ import io.tenon.spi.state.RequestKind;
 import io.tenon.spi.state.StateMachine;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.spi.storage.StorageEngine;
 import io.tenon.storage.memory.MemoryEngine;
+import io.tenon.storage.mvstore.MvStoreEngine;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.AlarmMember;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
@@ -21,6 +24,8 @@ import io.tenon.wire.etcdserverpb.CompactionRequest;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
+import io.tenon.wire.etcdserverpb.Request;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -58,12 +63,17 @@ class HeapQuotaTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new ManualCluster(folder, new MemoryEngine());
+        startWith(new MvStoreEngine());
+    }
+
+    private void startWith(StorageEngine engine) throws Exception {
+        cluster = new ManualCluster(Files.createDirectory(folder.resolve(engine.id())), engine);
         cluster.fill("first", 1);
         cluster.converge();
         small = cluster.member(cluster.leader().name.equals("c") ? "b" : "c");
         assertEquals(Optional.empty(), small.parts.stateMemory().warning());
         small.parts.machines().add(new Ballast("ballast", 99, Set.of(), Set.of(), small.parts.stateMemory().freeBytes() - FREE_BYTES));
+        cluster.rest(Duration.ofSeconds(2));
     }
 
     @AfterEach
@@ -184,6 +194,10 @@ class HeapQuotaTest {
 
     @Test
     void followerThatReplaysAFullStateRaisesNoAlarm() {
+        assertReplayRaisesNoAlarm();
+    }
+
+    private void assertReplayRaisesNoAlarm() {
         cluster.cut(small.name);
         // The follower gets these entries in several messages.
         for (int at = 0; at < 6; at++) {
@@ -213,21 +227,100 @@ class HeapQuotaTest {
         assertEquals(List.of(), alarms());
     }
 
+    private List<Stall.Cause> stalls() {
+        return small.parts.stalls().stalls().stream().map(Stall::cause).toList();
+    }
+
+    /** Gives the small member a state above its maximum, without an alarm, as a learner may have it. */
+    private void exceedMaximum() {
+        small.parts.delayAlarmUntil(() -> false);
+        growTo(115);
+        cluster.rest(Duration.ofSeconds(2));
+    }
+
     @Test
-    void compactionDoesNotDelayTheAlarmFarAboveTheLimit() {
-        StateMemory memory = new StateMemory(1_000);
-        memory.update(0, true);
-        assertEquals(1_100, memory.alarmBytes());
-        memory.update(0, false);
-        assertEquals(1_000, memory.alarmBytes());
+    void memberAboveItsMaximumStopsBeforeAPut() {
+        exceedMaximum();
+        long revision = small.revision();
+        put(cluster.leader()).answer();
+        cluster.until("the stall", () -> stalls().equals(List.of(Stall.Cause.HEAP)));
+        assertEquals(revision, small.revision());
+        assertTrue(small.parts.stateMemory().shortage().orElseThrow().contains("TENON_HEAP="));
+        assertEquals(Refusals.TOO_MANY_REQUESTS, small.put("any", "").refusal());
+        assertEquals(Optional.empty(), small.parts.stalls().hang());
+
+        small.parts.machines().remove(small.parts.machines().inOrder().stream().filter(machine -> machine.id().equals("more")).findAny().orElseThrow());
+        cluster.converge();
+        assertEquals(List.of(), stalls());
+        put(cluster.leader()).answer();
+    }
+
+    @Test
+    void memberAboveItsMaximumAppliesEntriesThatAddNothing() {
+        put(cluster.leader()).answer();
+        exceedMaximum();
+        assertEquals(Refusals.NO_SPACE, small.put("any", "").refusal());
+        deleteLongKeys();
+        compactAll();
+        apply(disarming().setAlarm(disarming().getAlarm().toBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE)));
+        assertEquals(Refusals.NO_SPACE, put(cluster.leader()).refusal());
+        cluster.converge();
+    }
+
+    @Test
+    void followerThatReplaysFasterThanItCompactsRaisesNoAlarm() {
+        cluster.cut(small.name);
+        int keyBytes = 500_000;
+        for (int round = 0; round < 5; round++) {
+            settled(cluster.leader().put("long" + round + "k".repeat(keyBytes), "v")).answer();
+            deleteLongKeys();
+            settled(cluster.leader().put("any", "")).answer();
+            cluster.compact(cluster.leader().revision());
+        }
+        long revision = cluster.leader().revision();
+        cluster.heal(small.name);
+        long[] maxBytes = {0};
+        cluster.until("the replay", () -> {
+            maxBytes[0] = Math.max(maxBytes[0], small.parts.stateMemory().usedBytes());
+            return small.parts.machines().keyspace().revision() == revision;
+        });
+        cluster.rest(Duration.ofSeconds(5));
+        assertEquals(List.of(), cluster.snapshotIndexes);
+        assertEquals(List.of(), alarms());
+        assertTrue(maxBytes[0] < small.parts.stateMemory().limitBytes() + 3L * keyBytes, "the state has at most the key of one round");
+    }
+
+    @Test
+    void valuesCountWithTheEngineMemory() throws Exception {
+        cluster.stop();
+        startWith(new MemoryEngine());
+        settled(cluster.leader().put("key", "v".repeat((int) FREE_BYTES))).answer();
+        cluster.until("the alarm", () -> alarms().equals(List.of(small.id())));
+    }
+
+    @Test
+    void replayWithTheEngineMemoryRaisesNoAlarm() throws Exception {
+        cluster.stop();
+        startWith(new MemoryEngine());
+        assertReplayRaisesNoAlarm();
+    }
+
+    @Test
+    void keysOfTheV2ApiCountAndAreRefused() {
+        Request.Builder write = Request.newBuilder().setMethod("PUT").setPath("/1/key").setVal("v".repeat((int) FREE_BYTES / 4));
+        long before = small.parts.machines().neededHeapBytes();
+        apply(InternalRaftRequest.newBuilder().setV2(write));
+        assertTrue(small.parts.machines().neededHeapBytes() > before + FREE_BYTES / 4);
+        write.setVal("v".repeat((int) FREE_BYTES));
+        assertEquals(Refusals.NO_SPACE, settled(small.propose(InternalRaftRequest.newBuilder().setV2(write).build())).refusal());
     }
 
     @Test
     void leasesCount() {
         long before = small.parts.stateMemory().usedBytes();
-        for (int id = 1; id <= 20; id++) {
+        for (int id = 1; id <= 40; id++) {
             apply(InternalRaftRequest.newBuilder().setLeaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(1_000)));
         }
-        assertTrue(small.parts.stateMemory().usedBytes() >= before + 20 * 100);
+        assertTrue(small.parts.stateMemory().usedBytes() >= before + 40 * 100);
     }
 }

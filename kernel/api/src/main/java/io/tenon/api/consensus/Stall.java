@@ -31,7 +31,9 @@ public record Stall(Cause cause, Duration duration) {
         /** No deployed bundle can apply the next entry. */
         UNKNOWN_ENTRY("the apply loop has stopped before an entry that it cannot apply"),
         /** The thread that sends events to watchers and forwards renewals of leases does not end its step. */
-        WATCH_LOOP("the watch loop does not respond");
+        WATCH_LOOP("the watch loop does not respond"),
+        /** The next entry may add to a state that has filled its part of the heap. The loop waits for a compaction, or for a restart with a larger heap. */
+        HEAP("the apply loop waits, because the state has filled the heap");
 
         private final String text;
 

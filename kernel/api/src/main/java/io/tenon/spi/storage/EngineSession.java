@@ -35,6 +35,14 @@ public interface EngineSession extends AutoCloseable {
     /** Sizes now. Thread-safe. */
     EngineSize size();
 
+    /**
+     * The heap that the rows take and reserve, for an engine that keeps them there. It counts against {@link io.tenon.api.memory.HeapBudget#STATE}, and
+     * must not grow by the deletion of keys. A cache of a bounded size does not count. Thread-safe and cheap, also after {@link #close}.
+     */
+    default long heapBytes() {
+        return 0;
+    }
+
     /** Frees unused space in a step of about this length. Called between commits. True when another step would free more. */
     boolean reclaim(long budgetNanos) throws EngineException;
 

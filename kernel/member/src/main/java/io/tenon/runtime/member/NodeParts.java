@@ -32,6 +32,7 @@ import io.tenon.runtime.member.storage.EngineGenerations;
 import io.tenon.runtime.member.storage.StorageCoordinator;
 import io.tenon.spi.log.LogSession;
 import io.tenon.spi.state.MembershipPort;
+import io.tenon.spi.state.RequestKind;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.AlarmType;
@@ -65,7 +66,6 @@ public final class NodeParts {
     private final Path logFolder;
     private final EngineGenerations generations;
     private final StateMachines machines = new StateMachines();
-    private final StateMemory stateMemory = new StateMemory(HeapBudget.STATE.bytes());
     private final ResponseHeaders headers;
     private final StorageCoordinator storage;
     private final DamageRecorder damage;
@@ -104,11 +104,12 @@ public final class NodeParts {
         QuotaGate quota = gate(new QuotaGate.Quota(() -> config.storage().quotaBytes(), () -> storage.size().uncompressed().inUseBytes(), QuotaGate::cost),
                 "backend quota", () -> "compact and defragment, or raise the quota");
         QuotaGate heapQuota = heapGate();
+        ProposalPipeline.ProposalCheck check = ProposalPipeline.ProposalCheck.unlessBusy(this::isHeapBusy,
+                (kind, request) -> peers.check(kind, request).or(() -> quota.check(kind, request)).or(() -> heapQuota.check(kind, request)));
         pipeline = new ProposalPipeline(new RequestCodec(config.compat()), new RequestIds(identity.memberId(), environment.wallMillis().getAsLong()),
                 new ProposalPipeline.Bounds(config.limits().maxRequestBytes(), requestTimeoutNanos, ProposalPipeline.Bounds.MOST_WAITING,
                         HeapBudget.PROPOSALS.bytes(), SlowWarnings.of(config.flags()).apply()),
-                new ProposalPipeline.Environment(ProposalPipeline.ProposalCheck.unlessBehind(() -> applyLoop().entriesBehind(),
-                        (kind, request) -> peers.check(kind, request).or(() -> quota.check(kind, request)).or(() -> heapQuota.check(kind, request))),
+                new ProposalPipeline.Environment(ProposalPipeline.ProposalCheck.unlessBehind(() -> applyLoop().entriesBehind(), check),
                         new TimeoutCause(config.timing().election().toNanos(), this::consensusStatus, this::members, messageRouter::connectedForNanos),
                         host::nowNanos, () -> applyLoop().wake()));
         PeerAddresses peerAddresses = environment.peerAddresses();
@@ -116,17 +117,14 @@ public final class NodeParts {
                 members -> peerAddresses.applied(members.members(), members.removed()), snapshot -> snapshots().install(snapshot)));
         applyLoop.onTick(_ -> quota.look());
         // Between two ticks, long keys could fill much of a small heap.
-        applyLoop.onPublish(() -> {
-            stateMemory.update(machines.neededHeapBytes(), machines.keyspace().isCompacting());
-            heapQuota.look();
-        });
+        applyLoop.onPublish(heapQuota::look);
         applyLoop.onTick(storage.changes()::tick);
         applyLoop.onTick(this::resizeChangeFeed);
         storage.attach(session);
         snapshots = new Snapshots(new Snapshots.Dependencies(host, log::release, storage, machines, applyLoop, messageRouter, pipeline.consensus(),
-                environment.databaseFiles(), generations, stateMemory, onFailure));
+                environment.databaseFiles(), generations, stateMemory(), onFailure));
         stalls = new StallDetector(new StallDetector.Parts(host, applyLoop, storage, pipeline.consensus()), config.timing());
-        heapAccount = HeapAccount.open(() -> stateMemory.usedBytes() + pipeline.waitingBytes() + storage.sealedBytes());
+        heapAccount = HeapAccount.open(() -> stateMemory().usedBytes() + pipeline.waitingBytes() + storage.sealedBytes());
     }
 
     /**
@@ -177,10 +175,30 @@ public final class NodeParts {
         return machines.membershipInPlace().map(MembershipPort::members).orElse(List.of());
     }
 
-    /** A member that is behind may pass through a full state that the cluster has left. So it applies all committed entries before it raises the alarm. */
     private QuotaGate heapGate() {
-        return gate(new QuotaGate.Quota(stateMemory::alarmBytes, stateMemory::usedBytes, QuotaGate::heapCost,
-                reply -> applyLoop().reads().askReserved(consensus().get(), reply)), "the heap for keys, leases and users", stateMemory::remedy);
+        return gate(new QuotaGate.Quota(() -> stateMemory().limitBytes(), () -> stateMemory().usedBytes(), this::heapCost, this::awaitCurrentState),
+                "the heap for keys, leases and users", () -> stateMemory().remedy());
+    }
+
+    /**
+     * A member does not log an entry before which it would stop. During a compaction its used bytes are too high for other refusals, and the apply loop keeps
+     * the state from growing beyond the limit.
+     */
+    private long heapCost(RequestKind kind, InternalRaftRequest request) {
+        if (stateMemory().isAboveMaximum()) {
+            return QuotaGate.addedHeapBytes(kind, request);
+        }
+        return stateMemory().isCompacting() ? 0 : QuotaGate.heapCost(kind, request);
+    }
+
+    /** A member may pass through a full state that the cluster has left. So it applies all committed entries, and compacts, before it raises the alarm. */
+    private void awaitCurrentState(Reply<Long> reply) {
+        applyLoop.reads().askReserved(consensus().get(),
+                reply.step(index -> applyLoop.mustRun(() -> stateMemory().whenSettled(() -> reply.accept(index)))));
+    }
+
+    private boolean isHeapBusy(RequestKind kind, InternalRaftRequest request) {
+        return applyLoop.awaitsHeap() || pipeline.waitingBytes() > stateMemory().maxWaitingBytes() && QuotaGate.addedHeapBytes(kind, request) > 0;
     }
 
     /** A learner raises no alarm, which would stop the cluster. */
@@ -229,7 +247,7 @@ public final class NodeParts {
     }
 
     public StateMemory stateMemory() {
-        return stateMemory;
+        return applyLoop.memory();
     }
 
     public ResponseHeaders headers() {

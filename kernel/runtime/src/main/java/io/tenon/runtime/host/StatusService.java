@@ -56,6 +56,8 @@ final class StatusService implements StatusBoard {
         lacks.addAll(startLacks.get());
         NodeParts parts = now.get().parts();
         parts.snapshots().lack().ifPresent(lacks::add);
+        parts.stateMemory().shortage().filter(_ -> parts.applyLoop().awaitsHeap())
+                .ifPresent(advice -> lacks.add(new Lack("a larger heap", "the next entry", advice)));
         if (parts.consensus().get().filter(consensus -> consensus.status().leader() == 0).isPresent()) {
             lacks.add(new Lack("a leader", parts.pipeline().size() + " requests", "no quorum has elected one; the command members lists the members"));
         }

@@ -14,6 +14,7 @@ import io.tenon.api.loop.Loop;
 import io.tenon.api.loop.LoopHandle;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.loop.LoopRole;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.runtime.member.consensus.CurrentConsensus;
 import io.tenon.runtime.member.proposal.ProposalPipeline;
@@ -37,8 +38,8 @@ import java.util.function.LongFunction;
  * The only writer of replicated state in memory. Applies committed entries in order, publishes what readers see once per batch, and only then
  * answers, so that a client that has an answer also reads its effect.
  *
- * <p>The loop pauses before an entry while a state machine or the engine is missing, while too much is unsaved, or while consensus applies a changed
- * configuration. It never skips one: {@code applied} grows by one with each entry.
+ * <p>The loop pauses before an entry while a state machine or the engine is missing, while too much is unsaved, while the heap has no space for its effect
+ * ({@link StateMemory}), or while consensus applies a changed configuration. It never skips one: {@code applied} grows by one with each entry.
  */
 public final class ApplyLoop implements Loop, CommitSink {
     /** Tasks from other threads that may wait. */
@@ -63,6 +64,7 @@ public final class ApplyLoop implements Loop, CommitSink {
     private final ApplyTimes times = new ApplyTimes();
     private final ApplyProgress progress = new ApplyProgress();
     private final Leadership leadership = new Leadership();
+    private final StateMemory memory = new StateMemory(HeapBudget.STATE.bytes());
     private final EntryApplier applier;
     private final PermissionPrecheck precheck;
     private final Inbox<Runnable> tasks = new Inbox<>(MOST_TASKS);
@@ -108,7 +110,7 @@ public final class ApplyLoop implements Loop, CommitSink {
         busyAtNanos = tickAtNanos;
         reads = new LinearizableReads(this::mustRun, environment.readTimeoutNanos(), host::nowNanos, this::wake);
         precheck = new PermissionPrecheck(machines, pipeline, this::wake);
-        applier = new EntryApplier(new EntryApplier.Dependencies(machines, storage, pipeline, environment.headers(), times),
+        applier = new EntryApplier(new EntryApplier.Dependencies(machines, storage, pipeline, environment.headers(), times, memory),
                 consensus::forEntries, this::mustRun, this::invalidate);
     }
 
@@ -208,6 +210,16 @@ public final class ApplyLoop implements Loop, CommitSink {
         return progress;
     }
 
+    /** The heap that the state takes. Thread-safe. */
+    public StateMemory memory() {
+        return memory;
+    }
+
+    /** True while the next entry waits for space in the heap. Thread-safe. */
+    public boolean awaitsHeap() {
+        return applier.awaitsHeap();
+    }
+
     /** Linearizable reads that wait. Thread-safe. */
     public LinearizableReads reads() {
         return reads;
@@ -298,6 +310,7 @@ public final class ApplyLoop implements Loop, CommitSink {
         pipeline.overtaken(by);
         applied = by;
         replacing = false;
+        applier.onStateReplaced();
         stale = true;
         storage.beginChanges(by, () -> machines.keyspace().revision(), nowNanos);
         if (!paused) {
@@ -439,6 +452,8 @@ public final class ApplyLoop implements Loop, CommitSink {
             return Optional.of(Stall.Cause.MISSING_BUNDLE);
         } else if (!storage.hasRoom()) {
             return Optional.of(Stall.Cause.STORE);
+        } else if (applier.awaitsHeap()) {
+            return Optional.of(Stall.Cause.HEAP);
         }
         // Entries in the queue have arrived during this step.
         return committed.hasFetched() ? Optional.of(Stall.Cause.UNKNOWN_ENTRY) : Optional.empty();
@@ -511,6 +526,7 @@ public final class ApplyLoop implements Loop, CommitSink {
         machines.events().published(machines.keyspace().revision());
         shown = applied.index();
         machines.membershipInPlace().ifPresent(onMembers);
+        memory.update(machines.neededHeapBytes() + storage.engineHeapBytes(), machines.keyspace().isCompacting() || storage.willFreeHeap());
         onPublish.run();
     }
 

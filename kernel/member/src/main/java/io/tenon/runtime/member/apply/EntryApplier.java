@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
 /** Applies one entry after the other to the state machines, and collects the answers for callers of this member. Owned by the apply loop. */
 final class EntryApplier {
     private static final Logger LOG = LoggerFactory.getLogger(EntryApplier.class);
+    private static final String DEPLOY_HINT = "deploy the bundle that applies it";
 
     private final Dependencies parts;
     private final EntryContext context = new EntryContext();
@@ -46,10 +47,12 @@ final class EntryApplier {
     private final ReplyBatch replyBatch = new ReplyBatch();
     private boolean awaitingConfState;
     private long complainedAbout;
+    /** The index of the entry that waits for space in the heap; 0 if there is none. Read by any thread. */
+    private volatile long awaitingHeap;
 
-    /** The parts that entries are applied to, the headers of responses by their revision, and the record of how long that took. */
+    /** The parts that entries are applied to, the headers of responses by their revision, and the records of time and heap. */
     record Dependencies(StateMachines machines, StorageCoordinator storage, ProposalPipeline pipeline, LongFunction<ResponseHeader> headers,
-                        ApplyTimes times) {
+                        ApplyTimes times, StateMemory memory) {
     }
 
     /**
@@ -65,6 +68,12 @@ final class EntryApplier {
 
     /** False when the entry cannot be applied now; it stays the next one. */
     boolean apply(Entry entry, LogMark mark, long nowNanos) {
+        if (awaitingHeap == entry.index() && !parts.memory.mayGrow()) {
+            parts.memory.shortage().ifPresent(advice -> complain(entry, "a larger heap", advice));
+            return false;
+        } else if (awaitsHeap()) {
+            awaitingHeap = 0;
+        }
         context.at(mark, nowNanos);
         return switch (entry.type()) {
             case NORMAL -> entry.data().isEmpty() || applyRequest(entry);
@@ -75,6 +84,17 @@ final class EntryApplier {
     /** True while the rows of a change of the configuration are not complete: nothing may be applied meanwhile. */
     boolean awaitsConfState() {
         return awaitingConfState;
+    }
+
+    /** True if the last attempt to apply an entry has found no space for it in the heap. Thread-safe. */
+    boolean awaitsHeap() {
+        return awaitingHeap != 0;
+    }
+
+    /** A snapshot has replaced the state, and the entry that waited. */
+    void onStateReplaced() {
+        awaitingHeap = 0;
+        parts.memory.onLoad();
     }
 
     /** The context for work of the machines between entries. */
@@ -93,7 +113,7 @@ final class EntryApplier {
         try {
             request = pending.isPresent() ? pending.get().request() : RequestCodec.parse(entry.data());
         } catch (RequestCodec.UnreadableRequestException unreadable) {
-            complain(entry, unreadable.getMessage());
+            complain(entry, unreadable.getMessage(), DEPLOY_HINT);
             return false;
         }
         Optional<RequestKind> kind = pending.isPresent() ? Optional.of(pending.get().kind()) : RequestCodec.kindOf(request);
@@ -103,7 +123,13 @@ final class EntryApplier {
         Optional<StateMachine> machine = kind.flatMap(parts.machines::of);
         if (machine.isEmpty()) {
             pending.ifPresent(parts.pipeline::putBack);
-            complain(entry, kind.map(Enum::name).orElse("a newer version"));
+            complain(entry, kind.map(Enum::name).orElse("a newer version"), DEPLOY_HINT);
+            return false;
+        }
+        if (!parts.memory.mayGrow() && QuotaGate.addedHeapBytes(kind.get(), request) > 0
+                && !AlarmGate.lacksSpace(parts.machines.alarms(), kind.get(), request)) {
+            pending.ifPresent(parts.pipeline::putBack);
+            awaitingHeap = entry.index();
             return false;
         }
         if (pending.isPresent()) {
@@ -151,10 +177,10 @@ final class EntryApplier {
         }
     }
 
-    private void complain(Entry entry, String needs) {
+    private void complain(Entry entry, String needs, String hint) {
         if (complainedAbout != entry.index()) {
             complainedAbout = entry.index();
-            LOG.error("apply loop stopped before an entry index={} needs=\"{}\" hint=\"deploy the bundle that applies it\"", entry.index(), needs);
+            LOG.error("apply loop stopped before an entry index={} needs=\"{}\" hint=\"{}\"", entry.index(), needs, hint);
         }
     }
 
@@ -196,9 +222,13 @@ final class EntryApplier {
             if (alarms.inForce(AlarmType.CORRUPT) && changesData(kind)) {
                 throw Refusals.CORRUPT_CLUSTER.asException();
             }
-            if (alarms.inForce(AlarmType.NOSPACE) && QuotaGate.cost(kind, request) > 0) {
+            if (lacksSpace(alarms, kind, request)) {
                 throw Refusals.NO_SPACE.asException();
             }
+        }
+
+        private static boolean lacksSpace(AlarmPort alarms, RequestKind kind, InternalRaftRequest request) {
+            return alarms.inForce(AlarmType.NOSPACE) && QuotaGate.cost(kind, request) > 0;
         }
 
         private static boolean changesData(RequestKind kind) {

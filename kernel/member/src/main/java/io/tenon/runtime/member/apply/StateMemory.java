@@ -2,37 +2,49 @@ package io.tenon.runtime.member.apply;
 
 import io.tenon.api.memory.StateTooLargeException;
 import io.tenon.api.metrics.MetricSink;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The heap that the replicated state takes and reserves, beside its limit (ADR 100). Written by the apply loop, and read by any thread. */
+/**
+ * The heap that the replicated state takes and reserves, and its two bounds (ADR 100). At the <em>limit</em>, the member refuses requests and raises NOSPACE.
+ * Entries may still come, because a learner raises no alarm and other members may have larger heaps. Above the <em>maximum</em>, the apply loop stops before an
+ * entry that may add to the state.
+ *
+ * <p>Written by the apply loop, and read by any thread.
+ */
 public final class StateMemory {
     private static final Logger LOG = LoggerFactory.getLogger(StateMemory.class);
     /** As the alert of the manual. */
     private static final int WARNING_PERCENT = 80;
     /** The log gets another line when the state has grown by this much. */
     private static final int LOG_STEP_PERCENT = 10;
-    private static final int COMPACTION_MARGIN_PERCENT = 10;
+    /** The maximum exceeds the limit by this part of it, for the entries that are logged before the alarm. */
+    private static final int MARGIN_PARTS = 8;
+    /** A state that is loaded above the maximum may grow by this part of the limit, because a put is necessary to empty it. */
+    private static final int LOADED_MARGIN_PARTS = 64;
+    /** The waiting writes of one member may take this part of the space below the maximum. The other members accept writes too. */
+    private static final int WAITING_PARTS = 4;
     private static final long MIB = 1 << 20;
 
     private final long limitBytes;
+    private final long ordinaryMaxBytes;
+    private volatile long maxBytes = Long.MAX_VALUE;
     private volatile long usedBytes;
     private volatile boolean compacting;
-    /** Owned by the apply loop. */
+    // Owned by the apply loop.
+    private final List<Runnable> whenSettled = new ArrayList<>();
     private long nextLogPercent = WARNING_PERCENT;
 
     public StateMemory(long limitBytes) {
         this.limitBytes = limitBytes;
+        ordinaryMaxBytes = limitBytes + limitBytes / MARGIN_PARTS;
     }
 
     public long limitBytes() {
         return limitBytes;
-    }
-
-    /** The used bytes at which writes stop. That is above the limit during a compaction, because the count includes the rows that it will remove. */
-    public long alarmBytes() {
-        return compacting ? limitBytes + limitBytes * COMPACTION_MARGIN_PERCENT / 100 : limitBytes;
     }
 
     /** As of the last batch of entries. */
@@ -45,14 +57,60 @@ public final class StateMemory {
         return limitBytes - usedBytes;
     }
 
+    /** True while the used bytes include rows that a compaction will remove. */
+    public boolean isCompacting() {
+        return compacting;
+    }
+
+    /** False while the apply loop has to wait before an entry that may add to the state. */
+    public boolean mayGrow() {
+        return !awaitsCompaction() && !isAboveMaximum();
+    }
+
+    private boolean awaitsCompaction() {
+        return compacting && usedBytes >= limitBytes;
+    }
+
+    public boolean isAboveMaximum() {
+        return usedBytes > maxBytes;
+    }
+
+    /** The most bytes of this member's writes that may wait for their entries. More of them could take the state of all members above the maximum. */
+    public long maxWaitingBytes() {
+        return Math.max(0, maxBytes - usedBytes) / WAITING_PARTS;
+    }
+
+    /** Runs work once the state is below its limit, or no compaction is left that could take it there. Called on the apply loop. */
+    public void whenSettled(Runnable work) {
+        if (awaitsCompaction()) {
+            whenSettled.add(work);
+        } else {
+            work.run();
+        }
+    }
+
+    /** The next update has the size of a state that was read from a store. Called on the apply loop. */
+    void onLoad() {
+        maxBytes = Long.MAX_VALUE;
+    }
+
     /** Called on the apply loop. */
-    public void update(long bytes, boolean isCompacting) {
+    void update(long bytes, boolean isCompacting) {
         usedBytes = bytes;
         compacting = isCompacting;
-        long percent = percent(bytes);
+        // Each restart grants the margin again, so it ends where a start would refuse the state.
+        maxBytes = Math.clamp(Math.min(bytes + limitBytes / LOADED_MARGIN_PARTS, StateTooLargeException.maxLoadedBytes()), ordinaryMaxBytes, maxBytes);
+        logGrowth();
+        while (!whenSettled.isEmpty() && !awaitsCompaction()) {
+            whenSettled.removeFirst().run();
+        }
+    }
+
+    private void logGrowth() {
+        long percent = percent();
         if (percent >= nextLogPercent) {
             nextLogPercent = percent - percent % LOG_STEP_PERCENT + LOG_STEP_PERCENT;
-            LOG.warn("the state nears or exceeds its part of the heap bytes={} limit-bytes={} hint=\"{}\"", bytes, limitBytes, remedy());
+            LOG.warn("the state nears or exceeds its part of the heap bytes={} limit-bytes={} hint=\"{}\"", usedBytes, limitBytes, remedy());
         } else if (percent < WARNING_PERCENT - LOG_STEP_PERCENT) {
             nextLogPercent = WARNING_PERCENT;
         }
@@ -60,8 +118,7 @@ public final class StateMemory {
 
     /** For the operator, from {@value #WARNING_PERCENT} percent of the limit on. */
     public Optional<String> warning() {
-        long bytes = usedBytes;
-        return percent(bytes) < WARNING_PERCENT ? Optional.empty() : Optional.of("Keys, revisions, leases and users need " + bytes / MIB
+        return percent() < WARNING_PERCENT ? Optional.empty() : Optional.of("Keys, revisions, leases and users need " + usedBytes / MIB
                 + " MiB of the heap, and the alarm NOSPACE stops writes at " + limitBytes / MIB + " MiB: " + remedy() + ".");
     }
 
@@ -69,8 +126,14 @@ public final class StateMemory {
         return "delete keys and compact, or restart each member with at least " + StateTooLargeException.advice(usedBytes);
     }
 
-    private long percent(long bytes) {
-        return bytes * 100 / limitBytes;
+    /** Present while only a larger heap lets the state grow. The entries that wait may need more, so the advice names the other members too. */
+    public Optional<String> shortage() {
+        return !isAboveMaximum() || compacting ? Optional.empty() : Optional.of("keys, revisions, leases and users take " + usedBytes / MIB
+                + " MiB; restart this member with the heap of the other members, and at least " + StateTooLargeException.advice(usedBytes));
+    }
+
+    private long percent() {
+        return usedBytes * 100 / limitBytes;
     }
 
     public void report(MetricSink sink) {

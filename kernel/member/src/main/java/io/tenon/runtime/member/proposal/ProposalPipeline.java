@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -41,7 +42,7 @@ public final class ProposalPipeline {
     private static final int MOST_PLAIN_BYTES = 64;
     private static final int MAX_START_ENTRY_BYTES = 4 << 10;
     /** The part of the v2 tree with the members and the version. Keys of clients are below {@code /1/}. */
-    private static final String V2_CLUSTER_PREFIX = "/0/";
+    static final String V2_CLUSTER_PREFIX = "/0/";
     private static final ParsedSize PARSED = ParsedSize.of(InternalRaftRequest.getDescriptor());
 
     private final RequestCodec codec;
@@ -571,10 +572,15 @@ public final class ProposalPipeline {
          * @param entriesBehind committed entries that are not applied; 0 while a state machine is being replaced; called on any thread
          */
         static ProposalCheck unlessBehind(LongSupplier entriesBehind, ProposalCheck other) {
+            return unlessBusy((_, _) -> entriesBehind.getAsLong() > MOST_ENTRIES_BEHIND, other);
+        }
+
+        /** As {@link #unlessBehind}, for any limit of the load. */
+        static ProposalCheck unlessBusy(BiPredicate<RequestKind, InternalRaftRequest> busy, ProposalCheck other) {
             return new ProposalCheck() {
                 @Override
                 public Optional<Refusal> check(RequestKind kind, InternalRaftRequest request) {
-                    return entriesBehind.getAsLong() > MOST_ENTRIES_BEHIND ? Optional.of(Refusals.TOO_MANY_REQUESTS) : other.check(kind, request);
+                    return busy.test(kind, request) ? Optional.of(Refusals.TOO_MANY_REQUESTS) : other.check(kind, request);
                 }
 
                 @Override

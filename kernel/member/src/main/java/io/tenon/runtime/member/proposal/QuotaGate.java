@@ -6,6 +6,7 @@ import io.tenon.api.Reply;
 import io.tenon.spi.state.RequestKind;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
+import io.tenon.wire.etcdserverpb.Request;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class QuotaGate implements ProposalPipeline.ProposalCheck {
     private static final long LEASE_BYTES = 64;
     /** The heap for a new key, or for its attachment to a lease, beside the bytes of the key. */
     private static final long KEY_HEAP_BYTES = 64;
-    private static final int MAX_SMALL_KEY_BYTES = 256;
+    private static final int MAX_SMALL_BYTES = 256;
 
     private final Quota quota;
     private final BooleanSupplier alarmActive;
@@ -114,22 +115,34 @@ public final class QuotaGate implements ProposalPipeline.ProposalCheck {
     }
 
     /**
-     * What a request may add to the state in the heap, in bytes; 0 for one that adds nothing. As in etcd, the alarm does not stop users and roles, so only
-     * the member that gets such a request refuses it.
+     * The part of {@link #addedHeapBytes} for which a full member refuses a request. As in etcd, the alarm does not stop users, roles and keys of the v2 API,
+     * so only the member that gets such a request refuses it.
      *
-     * <p>A put of a small key without a lease is free, and only the alarm stops it. A compaction keeps the keys that its own revision has deleted, so a full
-     * member has to permit a later revision.
+     * <p>A put of a small key and value without a lease is free, and only the alarm stops it. A compaction keeps the keys that its own revision has deleted,
+     * so a full member has to permit a later revision.
      */
     public static long heapCost(RequestKind kind, InternalRaftRequest request) {
+        PutRequest put = request.getPut();
+        boolean isFree = kind == RequestKind.PUT && put.getLease() == 0 && Math.max(put.getKey().size(), put.getValue().size()) <= MAX_SMALL_BYTES;
+        return isFree ? 0 : addedHeapBytes(kind, request);
+    }
+
+    /** What a request may add to the state in the heap, in bytes; 0 if the state cannot grow by it beyond what it has reserved. */
+    public static long addedHeapBytes(RequestKind kind, InternalRaftRequest request) {
         return switch (kind) {
-            case PUT -> request.getPut().getLease() == 0 && request.getPut().getKey().size() <= MAX_SMALL_KEY_BYTES ? 0 : ofKey(request.getPut());
+            case PUT -> ofKey(request.getPut());
             case TXN -> ofTxn(request.getTxn(), QuotaGate::ofKey);
             case LEASE_GRANT -> LEASE_BYTES;
             case AUTH -> request.hasAuthUserAdd() || request.hasAuthUserGrantRole() || request.hasAuthRoleAdd() || request.hasAuthRoleGrantPermission()
                     ? request.getSerializedSize() : 0;
-            case RANGE, DELETE_RANGE, COMPACTION, LEASE_REVOKE, LEASE_CHECKPOINT, ALARM, CLUSTER_VERSION_SET, CLUSTER_MEMBER_ATTR_SET, DOWNGRADE_INFO_SET,
-                    V2 -> 0;
+            case V2 -> isV2Write(request.getV2()) ? request.getSerializedSize() : 0;
+            case RANGE, DELETE_RANGE, COMPACTION, LEASE_REVOKE, LEASE_CHECKPOINT, ALARM, CLUSTER_VERSION_SET, CLUSTER_MEMBER_ATTR_SET, DOWNGRADE_INFO_SET -> 0;
         };
+    }
+
+    /** A member cannot start without writing its attributes, so the cluster's part of the tree is free. */
+    private static boolean isV2Write(Request request) {
+        return (request.getMethod().equals("PUT") || request.getMethod().equals("POST")) && !request.getPath().startsWith(ProposalPipeline.V2_CLUSTER_PREFIX);
     }
 
     private static long ofPut(PutRequest put) {

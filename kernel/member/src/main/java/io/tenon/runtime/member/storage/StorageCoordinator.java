@@ -379,6 +379,17 @@ public final class StorageCoordinator {
         return engine.map(EngineLoop::size).orElse(lastSize);
     }
 
+    /** As {@link EngineSession#heapBytes}; 0 without an engine. Thread-safe. */
+    public long engineHeapBytes() {
+        Optional<EngineLoop> now = engine;
+        return now.isPresent() ? now.get().session().heapBytes() : 0;
+    }
+
+    /** True while {@link #engineHeapBytes} includes rows whose removal is not saved yet. */
+    public boolean willFreeHeap() {
+        return engineHeapBytes() > 0 && segments.stream().anyMatch(segment -> segment.deletions() > 0);
+    }
+
     /** Thread-safe. */
     public EngineWork engineWork() {
         return engine.map(EngineLoop::work).orElse(EngineWork.NONE);
