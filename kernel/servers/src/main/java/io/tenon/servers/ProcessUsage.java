@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /** Processor time and memory of a process on this machine, as Linux counts them. */
 public final class ProcessUsage {
@@ -21,17 +22,23 @@ public final class ProcessUsage {
 
     /** User and system time since the process started. */
     public double cpuSeconds() {
-        return ticks(2) / TICKS_PER_SECOND;
+        return ticks(read("stat"), 2) / TICKS_PER_SECOND;
     }
 
     /** The same, including child processes that it has waited for, such as those of a start script. */
     public double cpuSecondsWithChildren() {
-        return ticks(4) / TICKS_PER_SECOND;
+        return ticks(read("stat"), 4) / TICKS_PER_SECOND;
+    }
+
+    /** User and system time of the running threads with such a name. Linux keeps 15 characters of a name. */
+    public double cpuSecondsOfThreads(Pattern names) {
+        return threadFiles("stat").values().stream().filter(stat -> names.matcher(stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')'))).matches())
+                .mapToLong(stat -> ticks(stat, 2)).sum() / TICKS_PER_SECOND;
     }
 
     /** Page faults that had to wait for the disk, since the process started. */
     public long majorFaults() {
-        return Long.parseLong(statFields()[9]);
+        return Long.parseLong(statFields(read("stat"))[9]);
     }
 
     /** Calls of the families of {@code read} and {@code write}. Linux counts no other system calls, not even {@code send} and {@code recv}. */
@@ -43,16 +50,23 @@ public final class ProcessUsage {
     /** How often each running thread has waited and was woken, by the id of the thread. */
     public Map<String, Long> wakeUps() {
         Map<String, Long> wakeUps = new HashMap<>();
+        threadFiles("status").forEach((thread, status) -> wakeUps.put(thread, count(status, "voluntary_ctxt_switches:")));
+        return wakeUps;
+    }
+
+    /** The content of this file for each running thread, by the id of the thread. */
+    private Map<String, String> threadFiles(String file) {
+        Map<String, String> contents = new HashMap<>();
         for (String thread : Objects.requireNonNull(proc.resolve("task").toFile().list(), "the process has ended")) {
             try {
-                wakeUps.put(thread, count(read("task/" + thread + "/status"), "voluntary_ctxt_switches:"));
+                contents.put(thread, read("task/" + thread + "/" + file));
             } catch (UncheckedIOException unreadable) {
                 if (Files.exists(proc.resolve("task/" + thread))) {
                     throw unreadable;
                 }
             }
         }
-        return wakeUps;
+        return contents;
     }
 
     private static long count(String lines, String name) {
@@ -60,13 +74,12 @@ public final class ProcessUsage {
     }
 
     /** The sum of the first ones of utime, stime, cutime and cstime. */
-    private long ticks(int times) {
-        return Arrays.stream(statFields(), 11, 11 + times).mapToLong(Long::parseLong).sum();
+    private static long ticks(String stat, int times) {
+        return Arrays.stream(statFields(stat), 11, 11 + times).mapToLong(Long::parseLong).sum();
     }
 
     /** The fields behind the name of the program. */
-    private String[] statFields() {
-        String stat = read("stat");
+    private static String[] statFields(String stat) {
         return stat.substring(stat.lastIndexOf(')') + 2).split(" ");
     }
 

@@ -5,6 +5,7 @@ import io.tenon.chaos.load.LoadSettings;
 import io.tenon.chaos.machine.Sandbox;
 import io.tenon.chaos.machine.TestEnvironment;
 import io.tenon.chaos.odd.OddCommand;
+import io.tenon.chaos.shape.ShapesCommand;
 import io.tenon.chaos.soak.SoakCommand;
 import io.tenon.chaos.soak.UpdatesCommand;
 import io.tenon.chaos.swap.SwapCommand;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code chaos}. */
 @Command(name = "chaos", subcommands = {SwapCommand.class, CompareCommand.class, OddCommand.class, SoakCommand.class, UpdatesCommand.class,
-    VersusCommand.class},
+    VersusCommand.class, ShapesCommand.class},
         mixinStandardHelpOptions = true, sortOptions = false, resourceBundle = "tenon-version", version = "tenon chaos ${bundle:tenon.version}",
         description = "Starts a cluster, puts it under load and faults, and checks everything that its clients saw.",
         exitCodeListHeading = "%nExit codes:%n", exitCodeList = {"0:no error was found", "1:an error was found", "2:bad arguments"})

@@ -1,14 +1,11 @@
 package io.tenon.chaos.odd;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.tenon.chaos.member.MessageJson;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 
 /** Writes a message for the JSON gateway, as it is or with one oddity at a random depth. Each character of the results stands for one byte. */
 final class JsonMutations {
@@ -26,10 +23,6 @@ final class JsonMutations {
         this.random = random;
     }
 
-    static String plain(Message message) {
-        return object(members(message));
-    }
-
     String of(Message message) {
         List<FieldDescriptor> nested = message.getAllFields().keySet().stream()
                 .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE).toList();
@@ -41,7 +34,7 @@ final class JsonMutations {
             return replaced(message, field, of((Message) message.getField(field)));
         }
         List<?> children = (List<?>) message.getField(field);
-        List<String> elements = new ArrayList<>(children.stream().map(JsonMutations::value).toList());
+        List<String> elements = new ArrayList<>(children.stream().map(MessageJson::value).toList());
         int odd = random.nextInt(children.size());
         elements.set(odd, of((Message) children.get(odd)));
         return replaced(message, field, "[" + String.join(",", elements) + "]");
@@ -49,15 +42,15 @@ final class JsonMutations {
 
     private String here(Message message) {
         List<FieldDescriptor> fields = message.getDescriptorForType().getFields();
-        List<String> members = members(message);
+        List<String> members = MessageJson.members(message);
         // The last cases need a field.
         switch (random.nextInt(fields.isEmpty() ? 3 : 12)) {
             case 0 -> members.add("\"unknown\":" + any(WRONG_TYPES));
             case 1 -> members.clear();
             case 2 -> {
-                return object(members).substring(0, random.nextInt(object(members).length()));
+                return MessageJson.object(members).substring(0, random.nextInt(MessageJson.object(members).length()));
             }
-            case 3 -> members.addAll(members(message));
+            case 3 -> members.addAll(MessageJson.members(message));
             case 4, 5 -> {
                 return replaced(message, any(fields), any(WRONG_TYPES));
             }
@@ -66,7 +59,7 @@ final class JsonMutations {
                 return replaced(message, field, field.isRepeated() ? "[" + oddValue(field) + "]" : oddValue(field));
             }
         }
-        return object(members);
+        return MessageJson.object(members);
     }
 
     private String oddValue(FieldDescriptor field) {
@@ -79,31 +72,9 @@ final class JsonMutations {
     }
 
     private String replaced(Message message, FieldDescriptor field, String value) {
-        List<String> members = members(message.toBuilder().clearField(field).build());
+        List<String> members = MessageJson.members(message.toBuilder().clearField(field).build());
         members.add('"' + (random.nextBoolean() ? field.getName() : field.getJsonName()) + "\":" + value);
-        return object(members);
-    }
-
-    private static String object(List<String> members) {
-        return "{" + String.join(",", members) + "}";
-    }
-
-    private static List<String> members(Message message) {
-        List<String> members = new ArrayList<>();
-        message.getAllFields().forEach((field, value) -> members.add('"' + field.getName() + "\":" + value(value)));
-        return members;
-    }
-
-    /** The strings of {@link OrdinaryMessages} need no escapes. */
-    private static String value(Object value) {
-        return switch (value) {
-            case List<?> elements -> elements.stream().map(JsonMutations::value).collect(Collectors.joining(",", "[", "]"));
-            case Message message -> plain(message);
-            case ByteString bytes -> '"' + Base64.getEncoder().encodeToString(bytes.toByteArray()) + '"';
-            case EnumValueDescriptor constant -> '"' + constant.getName() + '"';
-            case Boolean truth -> truth.toString();
-            default -> '"' + value.toString() + '"';
-        };
+        return MessageJson.object(members);
     }
 
     private <T> T any(List<T> choices) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.tenon.chaos.member.MessageJson;
 import io.tenon.chaos.member.EtcdFix;
 import io.tenon.chaos.odd.GeneratedRequest.Form;
 import io.tenon.chaos.odd.GeneratedRequest.Sender;
@@ -88,7 +89,7 @@ final class RequestGenerator {
         ByteString body = switch (form) {
             case GRPC -> ordinary.toByteString();
             case ODD_GRPC -> new WireMutations(source.split()).of(ordinary);
-            case JSON -> ByteString.copyFrom(JsonMutations.plain(ordinary), StandardCharsets.ISO_8859_1);
+            case JSON -> ByteString.copyFrom(MessageJson.of(ordinary), StandardCharsets.ISO_8859_1);
             case ODD_JSON -> ByteString.copyFrom(new JsonMutations(source.split()).of(ordinary), StandardCharsets.ISO_8859_1);
         };
         // Parsers differ in the oddities that they ignore, so a member may read either of these messages.

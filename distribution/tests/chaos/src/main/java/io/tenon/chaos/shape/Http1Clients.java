@@ -1,0 +1,88 @@
+package io.tenon.chaos.shape;
+
+import io.tenon.servers.ServerAddresses;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The JSON gateway and the v2 API over HTTP/1.1, with a connection for each open call. */
+final class Http1Clients implements ClientGroup {
+    private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).executor(Runnable::run).build();
+    private final ServerAddresses member;
+    private final LoadShape shape;
+    private final Reading reading;
+    private final LongAdder receivedBytes = new LongAdder();
+
+    Http1Clients(ServerAddresses member, LoadShape shape, Reading reading) {
+        this.member = member;
+        this.shape = shape;
+        this.reading = reading;
+    }
+
+    @Override
+    public CompletableFuture<Answer> start(Call call) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(member.clientUrl() + call.path()))
+                .method(call.method(), HttpRequest.BodyPublishers.ofByteArray(call.body()))
+                .header("Content-Type", shape.protocol() == LoadShape.Protocol.V2 ? "application/x-www-form-urlencoded" : "application/json")
+                .expectContinue(shape.has(LoadShape.Trait.EXPECT_CONTINUE) && call.body().length > 0);
+        if (!call.token().isEmpty()) {
+            request.header("Authorization", call.token());
+        }
+        return client.sendAsync(request.build(), this::answerOf).thenApply(HttpResponse::body).exceptionally(failure -> Answer.broken(failure.getCause()));
+    }
+
+    private HttpResponse.BodySubscriber<Answer> answerOf(HttpResponse.ResponseInfo response) {
+        int status = response.statusCode();
+        if (status < HttpURLConnection.HTTP_MULT_CHOICE) {
+            return BodySubscribers.fromSubscriber(new CountingSubscriber(), _ -> Answer.OK);
+        }
+        return BodySubscribers.mapping(BodySubscribers.ofString(StandardCharsets.UTF_8), text -> {
+            // The v2 API reports a refusal with this status too, and names its cause as etcd's server does.
+            boolean isInternal = status == HttpURLConnection.HTTP_INTERNAL_ERROR && !text.contains("etcdserver: ");
+            return new Answer(isInternal ? Answer.Kind.BROKEN : Answer.Kind.REFUSED, status + " " + text.strip());
+        });
+    }
+
+    @Override
+    public long receivedBytes() {
+        return receivedBytes.sum();
+    }
+
+    @Override
+    public void close() {
+        client.shutdownNow();
+    }
+
+    /** Counts the bytes of a body, or asks for none. */
+    private final class CountingSubscriber implements Flow.Subscriber<List<ByteBuffer>> {
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {
+            if (reading == Reading.ALL) {
+                subscription.request(Long.MAX_VALUE);
+            }
+        }
+
+        @Override
+        public void onNext(List<ByteBuffer> pieces) {
+            pieces.forEach(piece -> receivedBytes.add(piece.remaining()));
+        }
+
+        /** The result of the call has the failure too. */
+        @Override
+        public void onError(Throwable failure) {
+        }
+
+        @Override
+        public void onComplete() {
+        }
+    }
+}

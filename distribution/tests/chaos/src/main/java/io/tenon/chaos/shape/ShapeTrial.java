@@ -1,0 +1,154 @@
+package io.tenon.chaos.shape;
+
+import io.tenon.chaos.shape.LoadShape.Trait;
+import io.tenon.servers.ServerAddresses;
+import io.tenon.servers.ServerProcess;
+import io.tenon.wire.etcdserverpb.RangeResponse;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * One load on new members: a small run that warms them up, the small run that is measured, and the large one. The members are then killed. They have to start
+ * with the same keys, and to accept writes again when those are deleted.
+ */
+final class ShapeTrial {
+    /** For each run. The small run has enough time whenever the large one can tell anything about growth. */
+    private static final List<Duration> STEP_TIMES = List.of(Duration.ofMillis(300), Duration.ofMillis(1_500), Duration.ofSeconds(6));
+
+    private final LoadShape shape;
+    private final ShapeMembers members;
+    private final ShapeOperator operator;
+    private final PrintStream out;
+
+    /** The result of a trial. */
+    sealed interface Verdict {
+        record Passed() implements Verdict {
+        }
+
+        /** Only the growth of the work was too large. */
+        record Outgrown(String text) implements Verdict {
+        }
+
+        record Failed(String text) implements Verdict {
+        }
+    }
+
+    private ShapeTrial(LoadShape shape, ShapeMembers members, ShapeOperator operator, PrintStream out) {
+        this.shape = shape;
+        this.members = members;
+        this.operator = operator;
+        this.out = out;
+    }
+
+    /** @param folder for the members' data and logs */
+    static Verdict run(LoadShape shape, Path folder, Duration probeTimeout, PrintStream out) throws IOException, InterruptedException {
+        try (ShapeMembers members = new ShapeMembers(shape, folder); ShapeOperator operator = new ShapeOperator(members.addresses().getFirst())) {
+            try {
+                return new ShapeTrial(shape, members, operator, out).run(probeTimeout);
+            } catch (AssertionError | IOException | RuntimeException failure) {
+                // A member closes its connections a moment before its process has ended.
+                Thread.sleep(Duration.ofSeconds(1));
+                return new Verdict.Failed(members.ended().orElseGet(() -> failure instanceof AssertionError ? failure.getMessage() : failure.toString()));
+            }
+        }
+    }
+
+    private Verdict run(Duration probeTimeout) throws IOException, InterruptedException {
+        members.start();
+        Work small;
+        Work large;
+        try (LivenessProbe probe = new LivenessProbe(member(), probeTimeout)) {
+            if (shape.size(Dimension.PERMISSIONS) > 0) {
+                operator.enableAuthentication();
+            }
+            runSmall(0);
+            small = runSmall(1);
+            if (shape.has(Trait.NEARLY_FULL)) {
+                operator.addBallast();
+            }
+            large = measure("large", new LoadKeys(shape, 2));
+            require(probe.failure());
+        }
+        restart();
+        require(members.ended());
+        return large.outgrows(small) ? new Verdict.Outgrown("the work has grown from " + small + " to " + large) : new Verdict.Passed();
+    }
+
+    private Work runSmall(int run) throws IOException, InterruptedException {
+        Work work = measure(run == 0 ? "warm-up" : "small", new LoadKeys(shape.shrunk(), run));
+        clear();
+        return work;
+    }
+
+    private Work measure(String name, LoadKeys keys) throws IOException, InterruptedException {
+        LoadCalls calls = shape.protocol() == LoadShape.Protocol.V2 ? new V2Load(keys) : new V3Load(keys, operator.sessionFor(keys.shape()));
+        Work before = Work.of(members);
+        Optional<ServerProcess> paused = shape.has(Trait.PAUSED_FOLLOWER) ? Optional.of(follower()) : Optional.empty();
+        paused.ifPresent(ServerProcess::pause);
+        ShapeRun.Result result;
+        try (ShapeRun run = new ShapeRun(keys.shape(), calls, member(), STEP_TIMES.get(keys.run()))) {
+            result = run.run();
+        } finally {
+            paused.ifPresent(ServerProcess::resume);
+        }
+        require(result.failure());
+        if (keys.run() == 0 && result.acceptedWrites() == 0) {
+            throw new AssertionError("an empty member has accepted no write of the small run: " + result.answers());
+        }
+        Work work = Work.of(members).since(before);
+        if (keys.run() > 0) {
+            out.println("  " + name + ": " + work + "; " + new TreeMap<>(result.answers()));
+        }
+        return work;
+    }
+
+    /** A follower that the clients do not call. */
+    private ServerProcess follower() {
+        try (ShapeOperator last = new ShapeOperator(members.addresses().getLast())) {
+            if (shape.size(Dimension.PERMISSIONS) > 0) {
+                last.logIn();
+            }
+            return members.processes().get(last.isLeader() ? 1 : 2);
+        }
+    }
+
+    private void restart() {
+        RangeResponse before = operator.count(0);
+        require(members.ended());
+        members.kill();
+        members.start();
+        if (shape.size(Dimension.PERMISSIONS) > 0) {
+            operator.logIn();
+        }
+        long keys = operator.count(before.getHeader().getRevision()).getCount();
+        if (keys != before.getCount()) {
+            throw new AssertionError("the store had " + before.getCount() + " keys before the restart, and has " + keys + " at the same revision");
+        }
+        clear();
+    }
+
+    private void clear() {
+        if (shape.protocol() == LoadShape.Protocol.V2) {
+            try (ClientGroup connections = new Http1Clients(member(), shape, ClientGroup.Reading.ALL)) {
+                ClientGroup.Answer answer = connections.start(V2Load.deleteAll()).join();
+                require(Optional.of(answer).filter(broken -> broken.kind() == ClientGroup.Answer.Kind.BROKEN).map(ClientGroup.Answer::text));
+            }
+        }
+        operator.clear();
+    }
+
+    private ServerAddresses member() {
+        return members.addresses().getFirst();
+    }
+
+    private static void require(Optional<String> failure) {
+        if (failure.isPresent()) {
+            throw new AssertionError(failure.get());
+        }
+    }
+}
