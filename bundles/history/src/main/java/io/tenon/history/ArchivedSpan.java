@@ -2,7 +2,7 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.UndoRequest.Revisions;
-import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.HeapAccount;
 import io.tenon.history.KeyTrace.Kept;
 import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.history.KeyInterpreter.Phase;
@@ -21,8 +21,8 @@ import java.util.function.Supplier;
  * Used once, by one thread; blocks.
  */
 final class ArchivedSpan implements HistoryArchive.Rows {
-    /** The heap for values that may still be replaced. Beyond it each one goes to the spool at once. */
-    private static final long MAX_HELD_BYTES = HeapBudget.TASK.bytes() / 4;
+    /** Values that may still be replaced take up to this part of the memory of a task. Beyond it each one goes to the spool at once. */
+    private static final int TASK_PARTS = 4;
 
     private final KeyTraces traces;
     private final Revisions revisions;
@@ -101,7 +101,7 @@ final class ArchivedSpan implements HistoryArchive.Rows {
             traces.add(key.current.get().read(), revision);
         }
         release(key, revision);
-        if (heldBytes > MAX_HELD_BYTES) {
+        if (heldBytes > HeapAccount.taskBytes() / TASK_PARTS) {
             key.current = Optional.of(traces.spooled(key.trace, next));
         } else {
             ByteString value = ByteString.copyFrom(next.getValue().toByteArray());

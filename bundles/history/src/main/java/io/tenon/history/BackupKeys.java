@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
 import io.tenon.api.maintenance.SnapshotTrailer;
-import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.HeapAccount;
 import io.tenon.bolt.BoltException;
 import io.tenon.bolt.BoltFile;
 import io.tenon.spi.history.HistoryArchive;
@@ -28,8 +28,8 @@ import java.util.function.Predicate;
 
 /** Some keys of a snapshot of etcd: a database file with its SHA-256 behind it. Used by one thread; blocks on the disk. */
 final class BackupKeys implements Closeable {
-    /** The names of the keys are in memory, and may take a sixteenth of the heap. */
-    static final long MAX_HEAP_BYTES = HeapBudget.TASK.bytes() / 4;
+    /** The names of the keys are in memory, and may take this part of the memory of a task. */
+    static final int TASK_PARTS = 4;
     /** Of the heap, beside the name. */
     private static final int BYTES_OF_A_KEY = 150;
     static final byte[] BUCKET = "key".getBytes(StandardCharsets.US_ASCII);
@@ -142,9 +142,9 @@ final class BackupKeys implements Closeable {
                     bytes[0] += rows.put(key, row) == null ? heapBytes(key) : 0;
                 }
             }
-            return bytes[0] <= MAX_HEAP_BYTES;
+            return bytes[0] <= HeapAccount.taskBytes() / TASK_PARTS;
         });
-        if (bytes[0] > MAX_HEAP_BYTES) {
+        if (bytes[0] > HeapAccount.taskBytes() / TASK_PARTS) {
             throw refusal("more than " + (rows.size() - 1) + " keys begin with this prefix, too many for the heap; restore them by longer prefixes");
         }
         return rows;

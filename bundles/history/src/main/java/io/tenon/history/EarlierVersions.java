@@ -3,7 +3,7 @@ package io.tenon.history;
 import com.google.protobuf.ByteString;
 import io.tenon.api.kv.KeyHistory.DeletedKey;
 import io.tenon.api.kv.KeyHistory.Place;
-import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.HeapAccount;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.KeyInterpreter.KeyRange;
 import io.tenon.spi.history.KeyInterpreter.Phase;
@@ -28,8 +28,8 @@ final class EarlierVersions {
     static final int MAX_UNREADABLE_VERSIONS = 4;
     /** Of the versions of one key that are passed over. */
     private static final int MAX_STEPS = 200;
-    /** Of the heap, for the objects of one compaction. */
-    private static final long MAX_BYTES = HeapBudget.TASK.bytes() / 4;
+    /** The objects of one compaction may take this part of the memory of a task. */
+    private static final int TASK_PARTS = 4;
     /** Of the heap for one object and its versions, beside its key. */
     private static final int ENTRY_BYTES = 300;
 
@@ -125,7 +125,7 @@ final class EarlierVersions {
                 return;
             }
             wantedBytes += ENTRY_BYTES + last.getKey().size();
-            if (wantedBytes > MAX_BYTES) {
+            if (wantedBytes > HeapAccount.taskBytes() / TASK_PARTS) {
                 leftOut++;
             } else {
                 wanted.add(new Replaced(last.getModRevision() + 1, ByteString.copyFrom(last.getKey().toByteArray())));

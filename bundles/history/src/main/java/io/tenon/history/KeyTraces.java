@@ -3,7 +3,6 @@ package io.tenon.history;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
-import io.tenon.api.memory.HeapBudget;
 import io.tenon.history.KeyTrace.Kept;
 import io.tenon.spi.history.KeyInterpreter.Phase;
 import io.tenon.wire.mvccpb.KeyValue;
@@ -16,9 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The keys that a span has written or deleted. Their values are in a spool, and the rest is limited to a quarter of the heap. Used by one thread. */
+/** The keys that a span has written or deleted. Their values are in a spool, and the rest is limited to the memory of a task. Used by one thread. */
 final class KeyTraces {
-    static final long MAX_BYTES = HeapBudget.TASK.bytes();
     /** The heap that each key needs, beside its name, here and in the plan. */
     private static final int KEY_BYTES = 1 << 10;
     private static final int VERSION_BYTES = 200;

@@ -10,6 +10,7 @@ import io.tenon.api.history.RestoreOrigin;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
+import io.tenon.api.memory.HeapAccount;
 import io.tenon.commands.KeyPattern;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.history.KeyRestorer.Existing;
@@ -184,7 +185,7 @@ final class Restoration {
 
     private void restore(KeySource source, Purpose purpose, long firstRevision) throws InterruptedException, IOException {
         try {
-            KeyTraces objects = new KeyTraces(spool, KeyTraces.MAX_BYTES);
+            KeyTraces objects = new KeyTraces(spool, HeapAccount.taskBytes());
             for (Optional<WantedKey> next = source.next(); next.isPresent(); next = source.next()) {
                 restorer.countRead();
                 take(next.get(), objects);

@@ -3,6 +3,7 @@ package io.tenon.history;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
+import io.tenon.api.memory.HeapAccount;
 import io.tenon.bolt.BoltFile;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.spi.storage.RowKeys;
@@ -51,9 +52,9 @@ final class SnapshotDeletion implements BackupKeys.RowChoice {
                     heapBytes[0] += 2 * BackupKeys.heapBytes(key);
                 }
             }
-            return heapBytes[0] <= BackupKeys.MAX_HEAP_BYTES;
+            return heapBytes[0] <= HeapAccount.taskBytes() / BackupKeys.TASK_PARTS;
         });
-        if (heapBytes[0] > BackupKeys.MAX_HEAP_BYTES) {
+        if (heapBytes[0] > HeapAccount.taskBytes() / BackupKeys.TASK_PARTS) {
             throw Refusal.of(StatusCode.RESOURCE_EXHAUSTED, "deletion " + group.number() + " has too many keys for the heap; 'restore PREFIX --revision "
                     + (group.firstRevision() - 1) + "' takes a part of them").asException();
         }

@@ -7,7 +7,7 @@ import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyHistory.DeletedKey;
 import io.tenon.api.kv.KeyHistory.DeletedPage;
 import io.tenon.api.kv.KeyHistory.Place;
-import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.HeapAccount;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.KeyInterpreter.KeyRange;
 import io.tenon.spi.history.KeyInterpreter.Phase;
@@ -31,8 +31,8 @@ import java.util.function.ObjLongConsumer;
  * is the revision that has replaced it. The recorder's thread saves; any thread reads.
  */
 final class SpecChanges {
-    /** The heap for each of the two lists of one compaction. */
-    private static final long MAX_BYTES = HeapBudget.TASK.bytes() / 8;
+    /** Each of the two lists of one compaction may take this part of the memory of a task. */
+    private static final int TASK_PARTS = 8;
     /** The heap that one entry needs, beside its key. */
     private static final int ENTRY_BYTES = 150;
     /** Each compaction that is applied while the changed keys are listed costs one. */
@@ -162,7 +162,7 @@ final class SpecChanges {
                 return;
             }
             Replaced object = Replaced.of(last.getModRevision() + 1, last.getKey());
-            if (deletedBytes + object.sizeBytes() > MAX_BYTES) {
+            if (deletedBytes + object.sizeBytes() > HeapAccount.taskBytes() / TASK_PARTS) {
                 isHeapTooSmall = true;
                 fromRevision = object.revision;
             } else {
@@ -234,7 +234,7 @@ final class SpecChanges {
             if (replacedRevision <= toRevision && found.add(version)) {
                 foundBytes += version.sizeBytes();
             }
-            while (foundBytes > MAX_BYTES) {
+            while (foundBytes > HeapAccount.taskBytes() / TASK_PARTS) {
                 Replaced oldest = found.removeFirst();
                 foundBytes -= oldest.sizeBytes();
                 fromRevision = Math.max(fromRevision, oldest.revision + 1);

@@ -13,6 +13,7 @@ import io.tenon.api.history.UndoRequest;
 import io.tenon.api.history.UndoRequest.Revisions;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyPrefix;
+import io.tenon.api.memory.HeapAccount;
 import io.tenon.commands.KeyPattern;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.spi.history.HistoryArchive;
@@ -183,7 +184,7 @@ final class UndoSources {
     private SpanReader read(Revisions span, Reading reading) throws InterruptedException, IOException {
         for (int attempt = 1;; attempt++) {
             awaitSaved();
-            SpanReader reader = new SpanReader(member.records(), span, filter, new KeyTraces(spool, KeyTraces.MAX_BYTES));
+            SpanReader reader = new SpanReader(member.records(), span, filter, new KeyTraces(spool, HeapAccount.taskBytes()));
             try {
                 reading.read(reader);
                 return reader;
@@ -204,7 +205,7 @@ final class UndoSources {
     }
 
     KeyTraces read(List<Group> lines) throws InterruptedException, IOException {
-        KeyTraces traces = new KeyTraces(spool, KeyTraces.MAX_BYTES);
+        KeyTraces traces = new KeyTraces(spool, HeapAccount.taskBytes());
         LineReader reader = new LineReader(member.records(), lines, filter, traces);
         reader.readFromMember();
         boolean usesHistory = reader.revisions().last() >= history.deletedFrom();

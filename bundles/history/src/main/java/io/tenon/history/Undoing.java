@@ -15,6 +15,7 @@ import io.tenon.api.history.RestoreResult;
 import io.tenon.api.history.UndoRequest;
 import io.tenon.api.history.UndoRequest.Revisions;
 import io.tenon.api.history.UndoResult;
+import io.tenon.api.memory.HeapAccount;
 import io.tenon.commands.KeyPattern;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.history.FinalComparison.PlainKey;
@@ -124,7 +125,7 @@ final class Undoing {
             }
             if (request.mode() == RestoreRequest.Mode.WRITE && spanReader.isPresent() && filter.mayMatchObjects()) {
                 member.node().catchUp();
-                addDeletedMeanwhile(startRevision, new KeyTraces(spool, KeyTraces.MAX_BYTES));
+                addDeletedMeanwhile(startRevision, new KeyTraces(spool, HeapAccount.taskBytes()));
                 compare(spanReader.get(), revisions.orElseThrow());
             }
             return new UndoResult(result, revisions, List.copyOf(unknown));

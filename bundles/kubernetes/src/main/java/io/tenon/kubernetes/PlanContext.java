@@ -2,7 +2,7 @@ package io.tenon.kubernetes;
 
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
-import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.HeapAccount;
 import io.tenon.kubernetes.PlannedObject.State;
 import io.tenon.kubernetes.object.ObjectFacts;
 import io.tenon.kubernetes.object.ObjectKey;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /** The objects of one plan and the present cluster, as the rules read them. Owned by the thread of the restore. */
 final class PlanContext {
-    private static final long MAX_FACTS_BYTES = HeapBudget.TASK.bytes() / 2;
+    private static final int TASK_PARTS = 2;
     /** Owners beyond it are taken to exist. */
     private static final int MAX_OWNER_DEPTH = 100;
     private static final int MAX_NAMED_VOLUMES = 20;
@@ -56,7 +56,7 @@ final class PlanContext {
             byUid.put(object.facts().uid(), object);
         }
         factsBytes += object.last().listBytes() + object.facts().listBytes();
-        if (factsBytes > MAX_FACTS_BYTES) {
+        if (factsBytes > HeapAccount.taskBytes() / TASK_PARTS) {
             throw Refusal.of(StatusCode.RESOURCE_EXHAUSTED, "more than " + objects.size() + " such objects are too many for the heap; restore them in "
                     + "parts with --only, or start this member with a larger TENON_HEAP").asException();
         }

@@ -133,7 +133,7 @@ public final class ClientPorts implements AutoCloseable {
         this.http = parts.http();
         this.sockets = parts.sockets();
         sockets.limitByMemory(PortSettings.maxConnections(HeapBudget.heapBytes()));
-        this.metadata = new MetadataBudget(HeapBudget.OPEN_CALLS.bytes() / 2, settings.eventLoopThreads());
+        this.metadata = new MetadataBudget(HeapBudget.CALL_QUEUES.bytes(), settings.eventLoopThreads());
         this.shares = new RequestShares(messages.limitBytes(), timing.stallTimeout, timing.clockNanos);
         this.protocols = new SharedPortNegotiator(http, new MessageSizeGuard.Budget(settings::maxMessageBytes, messages, shares), services.calls(), metadata);
         this.loops = EventLoops.start(settings.eventLoopThreads());

@@ -12,6 +12,10 @@ final class WatchCounts {
     private final LongAdder lateWatchers = new LongAdder();
     private final LongAdder events = new LongAdder();
 
+    long watcherBytes() {
+        return watcherBytes.sum();
+    }
+
     void watcherAdded(int heapBytes) {
         watchers.increment();
         watcherBytes.add(heapBytes);

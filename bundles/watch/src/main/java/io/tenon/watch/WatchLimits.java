@@ -7,7 +7,7 @@ final class WatchLimits {
     /** Revisions the event log reaches back at most; a power of two. */
     static final int MOST_LOGGED_REVISIONS = 1 << 16;
     /** Bytes of keys and values the event log keeps alive at most, unless one revision alone is larger. */
-    static final long MOST_LOGGED_BYTES = 16L << 20;
+    static final long MOST_LOGGED_BYTES = Math.min(16L << 20, HeapBudget.EVENT_LOG.bytes());
     /** Watchers of one shard; a create beyond it is refused with {@link #TOO_MANY_WATCHERS}. */
     static final int MOST_WATCHERS = 1 << 20;
     /** Heap that the watchers of one shard take, with their keys, of which each may have a megabyte; a create beyond it is refused, too. */

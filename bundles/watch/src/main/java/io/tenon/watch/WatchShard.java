@@ -6,6 +6,8 @@ import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
 import io.tenon.api.loop.Inbox;
 import io.tenon.api.loop.Loop;
+import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.HeapCounter;
 import io.tenon.api.watch.WatchReply;
 import io.tenon.api.watch.WatchersNow;
 import io.tenon.api.watch.WatchersNow.State;
@@ -17,8 +19,8 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
@@ -30,15 +32,16 @@ final class WatchShard implements Loop {
     private final EventLog log;
     private final HistoryAccess past;
     private final WatchReplies replies;
+    private final WatcherMemory memory;
     private final WatcherRegistry watchers;
     private final ProgressRequests progress;
     private final ProgressTimer timer;
     private final Inbox<StreamRequest> requests = new Inbox<>(WatchLimits.MOST_WAITING_REQUESTS);
     /** Keys in the requests that wait. */
-    private final AtomicLong waitingBytes = new AtomicLong();
+    private final HeapCounter waitingKeys = new HeapCounter(HeapBudget.CALL_QUEUES, WatchLimits.MOST_WAITING_BYTES);
     /** Streams to end: the queue was full for a request, or too many responses are pending. */
     private final ConcurrentLinkedQueue<ClientStream> overflown = new ConcurrentLinkedQueue<>();
-    private final Map<Long, ClientStream> streams = new LinkedHashMap<>();
+    private final SequencedMap<Long, ClientStream> streams = new LinkedHashMap<>();
     private final WaitingCompaction compaction = new WaitingCompaction();
     private final Predicate<Revisions> needs = this::needs;
     private boolean started;
@@ -53,7 +56,8 @@ final class WatchShard implements Loop {
         this.past = past;
         this.replies = replies;
         this.timer = timer;
-        watchers = new WatcherRegistry(past, replies, overflown::add);
+        memory = new WatcherMemory(replies.counts()::watcherBytes);
+        watchers = new WatcherRegistry(past, replies, memory, overflown::add);
         progress = new ProgressRequests(replies);
     }
 
@@ -72,6 +76,7 @@ final class WatchShard implements Loop {
 
     void onWork(Runnable wake) {
         requests.onOffer(wake);
+        memory.onShortage(wake);
         past.blockingTasks().onResult(wake);
         wake.run();
     }
@@ -79,11 +84,12 @@ final class WatchShard implements Loop {
     /** Thread-safe. If the queue is full the stream is ended, because a request must not be lost. */
     void offer(ClientStream stream, StreamRequest request) {
         long bytes = bytes(request);
-        boolean fits = bytes == 0 || waitingBytes.addAndGet(bytes) <= WatchLimits.MOST_WAITING_BYTES;
-        if (fits && requests.offer(request)) {
-            return;
+        if (bytes == 0 || waitingKeys.tryTake(bytes)) {
+            if (requests.offer(request)) {
+                return;
+            }
+            waitingKeys.release(bytes);
         }
-        waitingBytes.addAndGet(-bytes);
         if (!stream.overflown()) {
             stream.overflow();
             overflown.add(stream);
@@ -95,7 +101,7 @@ final class WatchShard implements Loop {
     }
 
     private void take(StreamRequest request) {
-        waitingBytes.addAndGet(-bytes(request));
+        waitingKeys.release(bytes(request));
         handle(request);
     }
 
@@ -121,6 +127,7 @@ final class WatchShard implements Loop {
         checkPublished();
         work += requests.drain(this::take, WatchLimits.REQUESTS_PER_STEP);
         endOverflown();
+        endExcess();
         work += watchers.step();
         progress.step();
         compaction.answer(needs);
@@ -244,6 +251,16 @@ final class WatchShard implements Loop {
     private void endOverflown() {
         for (ClientStream stream = overflown.poll(); stream != null; stream = overflown.poll()) {
             stream.end(Refusals.TOO_MANY_REQUESTS);
+            remove(stream);
+        }
+    }
+
+    /** The newest streams end first. Their clients resume them, here or at another member. */
+    private void endExcess() {
+        while (memory.isExceeded() && !streams.isEmpty()) {
+            ClientStream stream = streams.lastEntry().getValue();
+            replies.counts().refused();
+            stream.end(WatcherMemory.NEEDED_FOR_STATE);
             remove(stream);
         }
     }

@@ -17,11 +17,12 @@ final class WatcherRegistry {
     private final CatchUp catchUp;
     private final SyncedWatchers plain;
     private final PrevKvWatchers previous;
+    private final WatcherMemory memory;
     private int count;
-    private long bytes;
 
     /** @param onOverflow takes a stream with too many pending responses */
-    WatcherRegistry(HistoryAccess past, WatchReplies replies, Consumer<ClientStream> onOverflow) {
+    WatcherRegistry(HistoryAccess past, WatchReplies replies, WatcherMemory memory, Consumer<ClientStream> onOverflow) {
+        this.memory = memory;
         log = past.log();
         this.onOverflow = onOverflow;
         this.replies = replies;
@@ -43,7 +44,7 @@ final class WatcherRegistry {
         if (asked.range().empty()) {
             return refused(WatchReplies.EMPTY_RANGE, current);
         }
-        if (count >= WatchLimits.MOST_WATCHERS || bytes + asked.heapBytes() > WatchLimits.MOST_WATCHER_BYTES) {
+        if (count >= WatchLimits.MOST_WATCHERS || !memory.admits(asked.heapBytes())) {
             replies.counts().refused();
             return refused(WatchLimits.TOO_MANY_WATCHERS, current);
         }
@@ -62,7 +63,6 @@ final class WatcherRegistry {
     private Watcher add(ClientStream stream, WatcherSpec spec) {
         Watcher watcher = new Watcher(stream, spec, spec.has(Trait.PREVIOUS) ? previous : plain);
         stream.add(watcher);
-        bytes += spec.heapBytes();
         replies.counts().watcherAdded(spec.heapBytes());
         if (count++ == 0) {
             log.join();
@@ -94,7 +94,6 @@ final class WatcherRegistry {
             case NOWHERE -> { }
         }
         watcher.stream().remove(watcher);
-        bytes -= watcher.spec().heapBytes();
         replies.counts().watcherRemoved(watcher.spec().heapBytes());
         if (--count == 0) {
             log.leave();

@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
+import io.tenon.api.memory.HeapAccount;
 import io.tenon.api.watch.WatchReply;
 import io.tenon.api.watch.WatchReply.Kind;
 import io.tenon.api.watch.WatchSink;
 import io.tenon.spi.state.Handover;
 import io.tenon.testkit.RecordedMetrics;
+import io.tenon.testkit.state.FullHeapPool;
 import io.tenon.watch.FakeKeyspace.Op;
 import io.tenon.wire.etcdserverpb.WatchCreateRequest;
 import io.tenon.wire.mvccpb.Event;
@@ -273,6 +275,27 @@ class WatchEngineTest {
         world.engine().close(stream);
         world.settle();
         assertEquals(0, RecordedMetrics.of(world.engine()).get("tenon_watcher_memory_bytes"));
+    }
+
+    @Test
+    void newestStreamEndsWhenTheStateNeedsItsMemory() {
+        world.create(stream, "small", more -> more);
+        RecordedSink newer = new RecordedSink();
+        long large = world.open(newer);
+        String key = "k".repeat(1 << 20);
+        for (long bytes = 0; bytes < WatchLimits.MOST_WATCHER_BYTES / 4; bytes += key.length()) {
+            world.create(large, key, more -> more);
+            world.settle();
+        }
+        try (FullHeapPool _ = new FullHeapPool()) {
+            world.create(large, key, more -> more);
+            world.settle();
+            assertEquals(WatchLimits.TOO_MANY_WATCHERS, newer.take().getLast().cancelReason());
+            HeapAccount.reclaim();
+            world.settle();
+        }
+        assertEquals(Optional.of(WatcherMemory.NEEDED_FOR_STATE), newer.ended());
+        assertEquals(Optional.empty(), sink.ended());
     }
 
     @Test

@@ -27,6 +27,7 @@ import io.tenon.grpc.call.MessagePieces;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
 import io.tenon.wire.etcdserverpb.WatchRequest;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
@@ -260,12 +261,12 @@ final class WatchCall extends StreamCall<WatchRequest> implements StoreReadingSi
     }
 
     @Override
-    public void onStalled() {
+    public void onStalled(Duration timeout) {
         loopQueue.execute(() -> {
             // The delay may have been that of this event loop, or of the store.
             boolean awaitsClient = !delayed.isEmpty() && delayed.element().sender.filter(WatchPieceSender::awaitsClient).isPresent();
-            if (awaitsClient && memory.nowNanos() - progressNanos >= WatchMemory.STALL_TIMEOUT.toNanos()) {
-                LOG.warn("ending a watch stream whose client does not read, because others wait for its memory client={}",
+            if (awaitsClient && memory.nowNanos() - progressNanos >= timeout.toNanos()) {
+                LOG.warn("ending a watch stream whose client does not read, because others need its memory client={}",
                         origin.flatMap(CallOrigin::host).orElse("local"));
                 end(status(NOT_READ));
             }

@@ -38,7 +38,7 @@ final class WatchMemory {
     private final Executor later;
     /** The own bytes of all shares, and those of {@link #byFirstEvent}. Written under the lock. */
     private volatile long usedBytes;
-    private final HeapAccount account = HeapAccount.open(() -> usedBytes);
+    private final HeapAccount account = HeapAccount.open(HeapBudget.WATCH_RESPONSES, () -> usedBytes, this::onShortage);
     private final Set<Share> shares = new LinkedHashSet<>();
     /** Shared events count for each share here. */
     private final Map<Object, Long> bytesByConnection = new HashMap<>();
@@ -59,8 +59,8 @@ final class WatchMemory {
         /** The stream has waited, and may ask again. */
         void onMemory();
 
-        /** The stream has to end if its client is the cause, which releases its shares. May be called more than once. */
-        void onStalled();
+        /** The stream has to end if its client has read nothing for this time, which releases its shares. May be called more than once. */
+        void onStalled(Duration timeout);
     }
 
     /**
@@ -169,11 +169,21 @@ final class WatchMemory {
         wakeWaiting();
         if (!waiting.isEmpty()) {
             Set<Object> large = largeHolders();
-            List.copyOf(shares).stream().filter(share -> share.isStalled() && large.contains(share.holder.connection()))
-                    .forEach(share -> share.holder.onStalled());
+            List.copyOf(shares).stream().filter(share -> share.isStalled(STALL_TIMEOUT) && large.contains(share.holder.connection()))
+                    .forEach(share -> share.holder.onStalled(STALL_TIMEOUT));
         }
         if (!waiting.isEmpty() || !reservations.isEmpty()) {
             scheduleReview();
+        }
+    }
+
+    private synchronized void onShortage(long missingBytes) {
+        long leftBytes = shares.size() > 1 ? missingBytes : 0;
+        for (Share share : List.copyOf(shares)) {
+            if (leftBytes > 0 && share.isStalled(HeapAccount.IDLE_TIMEOUT)) {
+                leftBytes -= share.demand.eventBytes + share.demand.ownBytes;
+                share.holder.onStalled(HeapAccount.IDLE_TIMEOUT);
+            }
         }
     }
 
@@ -217,8 +227,8 @@ final class WatchMemory {
             return nowNanos() - takenNanos >= time.toNanos();
         }
 
-        private boolean isStalled() {
-            return isOlderThan(STALL_TIMEOUT) && nowNanos() - holder.progressNanos() >= STALL_TIMEOUT.toNanos();
+        private boolean isStalled(Duration timeout) {
+            return isOlderThan(timeout) && nowNanos() - holder.progressNanos() >= timeout.toNanos();
         }
 
         /** Idempotent. */

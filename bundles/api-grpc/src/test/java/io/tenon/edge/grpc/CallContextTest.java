@@ -37,6 +37,6 @@ class CallContextTest {
             metadata.put(Metadata.Key.of(headers[i], Metadata.ASCII_STRING_MARSHALLER), headers[i + 1]);
         }
         Attributes attributes = Attributes.newBuilder().set(CertificateName.KEY, commonName).build();
-        return CallServices.context(new EventLoopQueue(ImmediateEventExecutor.INSTANCE), attributes, metadata);
+        return CallServices.context(new EventLoopQueue(ImmediateEventExecutor.INSTANCE, new EventLoopQueue.Memory()), attributes, metadata);
     }
 }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.memory.HeapAccount;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.testkit.state.FullHeapPool;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -54,7 +56,7 @@ class WatchMemoryTest {
         }
 
         @Override
-        public void onStalled() {
+        public void onStalled(Duration timeout) {
             calls.add(name + " stalled");
         }
     }
@@ -165,11 +167,26 @@ class WatchMemoryTest {
         WatchMemory large = new WatchMemory(Long.MAX_VALUE, () -> nowNanos, reviews::add);
         WatchMemory.Share first;
         try (FullHeapPool pool = new FullHeapPool()) {
-            first = large.take(new Stream("a1"), new WatchMemory.Demand(new Object(), pool.minBytes(), 0));
+            first = large.take(new Stream("a1"), new WatchMemory.Demand(new Object(), pool.minBytes(HeapBudget.WATCH_RESPONSES), 0));
             assertFalse(large.admit(new Stream("b1"), new WatchMemory.Demand(new Object(), 1, 1)));
         }
         reviews.remove().run();
         assertEquals(List.of("b1 woken"), calls);
         first.release();
+    }
+
+    @Test
+    void idleStreamLosesItsMemoryToTheState() {
+        WatchMemory large = new WatchMemory(Long.MAX_VALUE, () -> nowNanos, reviews::add);
+        Stream busy = new Stream("b1");
+        List<WatchMemory.Share> held = List.of(large.take(new Stream("a1"), new WatchMemory.Demand(new Object(), HeapBudget.WATCH_RESPONSES.bytes() / 2, 0)),
+                large.take(busy, new WatchMemory.Demand(new Object(), HeapBudget.WATCH_RESPONSES.bytes() / 2, 0)));
+        nowNanos += HeapAccount.IDLE_TIMEOUT.toNanos();
+        busy.progressNanos = nowNanos;
+        try (FullHeapPool _ = new FullHeapPool()) {
+            HeapAccount.reclaim();
+        }
+        assertEquals(List.of("a1 stalled"), calls);
+        held.forEach(WatchMemory.Share::release);
     }
 }

@@ -5,9 +5,9 @@ import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.answer.AnswerMemory;
 import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.HeapCounter;
 import io.tenon.api.v2.V2Event;
 import io.tenon.api.v2.V2Node;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -22,7 +22,7 @@ public final class LargeAnswerLimiter {
     private static final int NODE_BYTES = 150;
 
     private final AnswerMemory memory;
-    private final AtomicLong eventChars = new AtomicLong(HeapBudget.V2_STORE.bytes() / 4);
+    private final HeapCounter events = new HeapCounter(HeapBudget.V2_STORE, HeapBudget.V2_STORE.bytes() / 4);
 
     @Activate
     public LargeAnswerLimiter(@Reference(target = Slot.TARGET) AnswerMemory memory) {
@@ -48,15 +48,11 @@ public final class LargeAnswerLimiter {
 
     /** Takes memory for an event that a client has not read yet; false if there is none. Thread-safe. */
     boolean takeEvent(long chars) {
-        boolean taken = eventChars.addAndGet(-chars) >= 0;
-        if (!taken) {
-            eventChars.addAndGet(chars);
-        }
-        return taken;
+        return events.tryTake(chars);
     }
 
     void giveBackEvents(long chars) {
-        eventChars.addAndGet(chars);
+        events.release(chars);
     }
 
     /** Estimates the size of a node and its children in an answer. */

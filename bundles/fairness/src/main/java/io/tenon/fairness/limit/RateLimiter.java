@@ -6,6 +6,8 @@ import io.tenon.api.Reply;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.ClientLimits;
 import io.tenon.api.call.ClientLimits.Mode;
+import io.tenon.api.memory.HeapAccount;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.spi.call.CallPermit;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -45,6 +47,8 @@ final class RateLimiter {
     private final LimitTimer timer;
     private final Supplier<Mode> mode;
     private final long maxWaitingBytes;
+    /** Other users read the count without the lock. A stale one only shifts their limit for a moment. */
+    private final HeapAccount heap = HeapAccount.open(HeapBudget.CALL_QUEUES, () -> this.waitingBytes);
     private final Rule noRule = new Rule("");
     /** Replaced as a whole, so that a client without a limit takes no lock. */
     private volatile Map<String, Rule> rules = Map.of();
@@ -152,7 +156,7 @@ final class RateLimiter {
             return () -> reply.accept(CallPermit.NONE);
         }
         long heapBytes = heapBytes(call);
-        if (waitingBytes + heapBytes > maxWaitingBytes || account.queuedBytes >= maxWaitingBytes / CLIENT_PARTS) {
+        if (waitingBytes + heapBytes > maxWaitingBytes || !heap.admits(waitingBytes + heapBytes) || account.queuedBytes >= maxWaitingBytes / CLIENT_PARTS) {
             rule.refused++;
             return () -> reply.refuse(Refusals.TOO_MANY_REQUESTS);
         }

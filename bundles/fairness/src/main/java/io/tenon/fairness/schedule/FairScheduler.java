@@ -3,6 +3,8 @@ package io.tenon.fairness.schedule;
 import static io.tenon.fairness.schedule.Invariants.check;
 
 import io.tenon.api.call.CallOutcome;
+import io.tenon.api.memory.HeapAccount;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.fairness.schedule.LaneQueue.Exit;
 import java.time.Duration;
 import java.util.Collections;
@@ -27,6 +29,7 @@ final class FairScheduler {
     private final Flow root = new Flow();
     private final List<LaneQueue> queues;
     private final long maxWaitingBytes;
+    private final HeapAccount account;
     private final Consumer<Flood> floods;
     private long sweptNanos;
 
@@ -43,6 +46,8 @@ final class FairScheduler {
         this.maxWaitingBytes = maxWaitingBytes;
         queues = Stream.of(Lane.values()).map(lane -> new LaneQueue(lane, root, decisions, nowNanos)).toList();
         sweptNanos = nowNanos;
+        // Other users read the counts of the queues without the lock. A stale count only shifts their limit for a moment.
+        account = HeapAccount.open(HeapBudget.FAIR_QUEUES, this::waitingBytes);
     }
 
     /** Returns true if a new call runs now. Otherwise its waiter gets one decision, and a refusal ends the call. */
@@ -54,7 +59,7 @@ final class FairScheduler {
             findContention(call, nowNanos);
         }
         findFlood(call, nowNanos);
-        while (!runs && waitingBytes() > maxWaitingBytes) {
+        while (!runs && (waitingBytes() > maxWaitingBytes || !account.admits(waitingBytes()))) {
             LaneQueue largest = Collections.max(queues, Comparator.comparingLong(queue -> queue.member().waitingBytes()));
             largest.refuseAsTooMany(largest.member().lastOfLargestQueue(), nowNanos);
         }

@@ -6,11 +6,12 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.util.concurrent.Future;
+import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.HeapCounter;
 import io.tenon.http.SlowHeads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits metadata that comes in parts, ahead of gRPC, which buffers the parts until the last has come. Up to a size they are free; beyond, they take memory
@@ -157,7 +158,7 @@ public final class MetadataGuard extends ChannelInboundHandlerAdapter {
         static final int FREE_BYTES = 8 << 10;
 
         private final int mostOfOneBytes;
-        private final AtomicLong freeBytes;
+        private final HeapCounter memory;
 
         /**
          * @param bytes      for the incomplete metadata of all connections together, and the same for the metadata that are being decoded
@@ -165,8 +166,8 @@ public final class MetadataGuard extends ChannelInboundHandlerAdapter {
          */
         public MetadataBudget(long bytes, int eventLoops) {
             mostOfOneBytes = Math.clamp(bytes / eventLoops, FEWEST_BYTES, MOST_BYTES);
-            // A single request always fits.
-            freeBytes = new AtomicLong(Math.max(bytes, 2L * mostOfOneBytes));
+            // A single request fits while the pool has memory.
+            memory = new HeapCounter(HeapBudget.CALL_QUEUES, Math.max(bytes, 2L * mostOfOneBytes));
         }
 
         /** The limit for one request. */
@@ -176,15 +177,11 @@ public final class MetadataGuard extends ChannelInboundHandlerAdapter {
 
         /** Takes memory; false, and nothing is taken, if there is not enough. */
         boolean take(int bytes) {
-            if (freeBytes.addAndGet(-bytes) >= 0) {
-                return true;
-            }
-            freeBytes.addAndGet(bytes);
-            return false;
+            return memory.tryTake(bytes);
         }
 
         void giveBack(int bytes) {
-            freeBytes.addAndGet(bytes);
+            memory.release(bytes);
         }
     }
 }

@@ -14,6 +14,8 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
 import io.tenon.api.Refusals;
+import io.tenon.api.memory.HeapAccount;
+import io.tenon.api.memory.HeapBudget;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -102,6 +104,7 @@ public final class RequestHeadGuard extends Http2FrameListenerDecorator {
 
         private final long most;
         private final LongAdder count = new LongAdder();
+        private final HeapAccount account = HeapAccount.open(HeapBudget.OPEN_CALLS, () -> count.sum() * STREAM_BYTES);
 
         /** @param limitBytes heap for open calls */
         public StreamLimiter(long limitBytes) {
@@ -125,7 +128,7 @@ public final class RequestHeadGuard extends Http2FrameListenerDecorator {
 
         /** True if this connection may not begin another call, which is counted already. */
         boolean isFullFor(Http2Connection connection) {
-            return connection.numActiveStreams() > FEW && count.sum() > most;
+            return connection.numActiveStreams() > FEW && (count.sum() > most || !account.admits(count.sum() * STREAM_BYTES));
         }
     }
 

@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.ThreadExecutorMap;
 import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.HeapCounter;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Arrays;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
@@ -39,8 +39,7 @@ public final class WaitingCalls {
     /** By name of a service that went: until when calls wait for it. */
     private final Map<String, Long> awayUntilNanos = new ConcurrentHashMap<>();
     private final Set<Waiting> waiting = ConcurrentHashMap.newKeySet();
-    private final long mostMetadataBytes = HeapBudget.OPEN_CALLS.bytes() / 4;
-    private final AtomicLong metadataBytes = new AtomicLong();
+    private final HeapCounter metadata = new HeapCounter(HeapBudget.CALL_QUEUES, HeapBudget.CALL_QUEUES.bytes() / 2);
 
     /** @param methods looks up a registered method by its full name */
     WaitingCalls(Duration longestWait, Function<String, Optional<ServerMethodDefinition<?, ?>>> methods, CallStreamFinder calls) {
@@ -86,11 +85,11 @@ public final class WaitingCalls {
     }
 
     private ServerCall.Listener<InputStream> start(Waiting call, long untilNanos) {
-        waiting.add(call);
-        if (metadataBytes.addAndGet(call.metadataBytes) > mostMetadataBytes || waiting.size() > MOST_CALLS) {
-            call.end(unavailable(call.service));
+        if (waiting.size() >= MOST_CALLS || !metadata.tryTake(call.metadataBytes)) {
+            call.call.close(unavailable(call.service), new Metadata());
             return call;
         }
+        waiting.add(call);
         call.patience = Optional.of(call.loop.schedule(() -> call.end(unavailable(call.service)), untilNanos - System.nanoTime(),
                 TimeUnit.NANOSECONDS));
         // The service may have come back before this call was in the list.
@@ -140,7 +139,7 @@ public final class WaitingCalls {
             patience.ifPresent(timer -> timer.cancel(false));
             boolean left = waiting.remove(this);
             if (left) {
-                WaitingCalls.this.metadataBytes.addAndGet(-metadataBytes);
+                metadata.release(metadataBytes);
             }
             return left;
         }

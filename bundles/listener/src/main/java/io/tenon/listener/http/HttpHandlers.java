@@ -47,7 +47,7 @@ public final class HttpHandlers {
 
     /** With memory of its own for requests. */
     public HttpHandlers(HttpSettings settings) {
-        this(settings, new RequestMemory(HeapBudget.OPEN_CALLS.bytes() / 2, RequestMemory.STALL_TIME, System::nanoTime));
+        this(settings, RequestMemory.of(HeapBudget.CALL_QUEUES, RequestMemory.FREE_BYTES));
     }
 
     public HttpHandlers(HttpSettings settings, RequestMemory memory) {

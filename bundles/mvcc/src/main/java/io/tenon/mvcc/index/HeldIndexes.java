@@ -3,6 +3,7 @@ package io.tenon.mvcc.index;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
 import io.tenon.api.memory.HeapAccount;
+import io.tenon.api.memory.HeapBudget;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public final class HeldIndexes {
     }
 
     public HeldIndexes() {
-        fits = HeapAccount.open(() -> retainedBytes)::admits;
+        fits = HeapAccount.open(HeapBudget.TASK, () -> retainedBytes)::admits;
     }
 
     /** @param fits whether all old copies may take this many bytes */

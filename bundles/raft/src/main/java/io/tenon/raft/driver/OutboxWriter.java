@@ -64,6 +64,7 @@ final class OutboxWriter {
     private final LogSession log;
     private final RaftCore core;
     private final MessageSink peers;
+    private final UnsavedEntries unsaved;
     private final Inbox<Store> done = new Inbox<>(2 * MOST_IN_FLIGHT);
     /** Made once, as the steps need it each time: until a method is optimized, the JVM makes such an object by a native call. */
     private final Consumer<Store> finish = this::finish;
@@ -75,7 +76,8 @@ final class OutboxWriter {
     private HardState acceptedState;
     private HardState finishedState;
 
-    OutboxWriter(LogSession log, RaftCore core, MessageSink peers) {
+    OutboxWriter(LogSession log, RaftCore core, MessageSink peers, UnsavedEntries unsaved) {
+        this.unsaved = unsaved;
         this.log = log;
         this.core = core;
         this.peers = peers;
@@ -121,6 +123,7 @@ final class OutboxWriter {
     }
 
     private void begin(Store store) {
+        unsaved.add(store.append.entries());
         if (refused.isEmpty() && log.append(store.append)) {
             inFlight.add(store);
         } else {
@@ -142,6 +145,7 @@ final class OutboxWriter {
         if (oldest != store) {
             throw new IllegalStateException("a store became durable before " + oldest.append.entries().size() + " entries that came earlier");
         }
+        unsaved.remove(store.append.entries());
         finishedState = store.append.hardState().orElse(finishedState);
         if (!store.messages.isEmpty()) {
             release(store.messages);

@@ -54,12 +54,12 @@ public final class RaftDriver implements Consensus {
     public static final long APPEND_BYTES = 1 << 20;
     /** Unanswered appends to one peer: etcd's 512. */
     public static final int INFLIGHT_MESSAGES = 512;
-    /** Their payloads, which a peer with a stalled disk keeps in its heap. The limit allows 320 MiB/s at a round trip of 100 ms. */
-    static final long INFLIGHT_BYTES = 32 << 20;
+    /** Their payloads, which a peer with a stalled disk keeps in its heap. 32 MiB allow 320 MiB/s at a round trip of 100 ms. */
+    static final long INFLIGHT_BYTES = Math.min(32 << 20, HeapBudget.LOG_BUFFERS.bytes() / 3);
     /** Entries that are handed to the apply loop and not yet applied. */
-    public static final long APPLYING_BYTES = Math.min(16 << 20, HeapBudget.PROPOSALS.bytes() / 4);
+    public static final long APPLYING_BYTES = Math.min(16 << 20, HeapBudget.LOG_BUFFERS.bytes() / 3);
     /** Committed entries that are kept in memory for slow peers, and for a slow apply loop. */
-    public static final long CACHE_BYTES = Math.min(16 << 20, HeapBudget.PROPOSALS.bytes());
+    public static final long CACHE_BYTES = Math.min(16 << 20, HeapBudget.LOG_BUFFERS.bytes() / 3);
 
     private final Inboxes inboxes = new Inboxes();
     private final RaftLoop loop;
@@ -75,6 +75,7 @@ public final class RaftDriver implements Consensus {
         final AtomicInteger urgentInProposals = new AtomicInteger();
         final Inbox<ReadIndexReply> reads = new Inbox<>(MOST_READS);
         final Inbox<Message> messages = new Inbox<>(MOST_MESSAGES);
+        final UnsavedEntries unsaved = new UnsavedEntries();
         /** Occasional calls of the loop, which it makes itself. */
         final Inbox<Runnable> requests = new Inbox<>(MOST_REQUESTS);
         /** Peers that transports report as unreachable, ascending; each is in here once, however often it is reported. */
@@ -171,7 +172,14 @@ public final class RaftDriver implements Consensus {
 
     @Override
     public boolean receive(Message message) {
-        return !closing && inboxes.messages.offer(message);
+        if (closing || !inboxes.unsaved.admit(message.entries())) {
+            return false;
+        }
+        boolean taken = inboxes.messages.offer(message);
+        if (!taken) {
+            inboxes.unsaved.remove(message.entries());
+        }
+        return taken;
     }
 
     @Override
@@ -272,6 +280,7 @@ public final class RaftDriver implements Consensus {
                 loop.forwarded().dropped());
         sink.counter("tenon_raft_stall_transfers_total", "Transfers of leadership that this member began because it made no progress.",
                 loop.stall.transfers());
+        inboxes.unsaved.report(sink);
         waiting(sink, "proposals", inboxes.proposals);
         waiting(sink, "urgent", inboxes.urgent);
         waiting(sink, "reads", inboxes.reads);

@@ -116,7 +116,7 @@ final class RaftLoop implements Loop {
         peers = start.peers();
         log = start.log();
         id = start.id();
-        writer = new OutboxWriter(log, core, peers);
+        writer = new OutboxWriter(log, core, peers, inboxes.unsaved);
         loops = start.loops();
         forwarded = new ForwardedProposals(core, start.electionTicks());
         proposals = new ProposalBatcher(core, inboxes, peers);
@@ -244,6 +244,7 @@ final class RaftLoop implements Loop {
     }
 
     private void receive(Message message) {
+        inboxes.unsaved.remove(message.entries());
         if (message.type() == MessageType.VOTE_RESPONSE && !message.reject()) {
             electionPause.onVote(message.term(), core.status());
         }

@@ -20,6 +20,7 @@ import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Proposal.DropReason;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.raft.core.ConfChangeCodec;
 import io.tenon.raft.driver.DriverHarness.RecordedProposal;
 import io.tenon.raft.driver.DriverHarness.RecordedRead;
@@ -583,5 +584,22 @@ class ThreeMemberDriverTest {
 
     private List<Integer> sizesOfAppendsTo(long peer) {
         return driverHarness.sent(MessageType.APPEND).stream().filter(append -> append.to() == peer).map(append -> append.entries().size()).toList();
+    }
+
+    /** A leader of etcd sends up to 512 messages ahead, whatever their size. */
+    @Test
+    void followerDropsEntriesBeyondItsMemoryUntilTheDiskHasSynced() {
+        var driver = driverHarness.start(three, LogMark.ZERO);
+        ByteString data = ByteString.copyFrom(new byte[Math.toIntExact(HeapBudget.UNSAVED_ENTRIES.bytes() / 16)]);
+        long sent = 0;
+        while (sent < 32 && driver.receive(append(1, new LogMark(Math.min(1, sent), sent), 0, new Entry(1, sent + 1, EntryType.NORMAL, data)))) {
+            sent++;
+            driverHarness.steps();
+        }
+        assertTrue(sent > 1 && sent < 16, sent + " messages");
+        assertTrue(driver.receive(Message.of(MessageType.HEARTBEAT, DriverHarness.SELF, 2, 1)));
+        driverHarness.settle();
+        assertTrue(driver.receive(append(1, new LogMark(1, sent), 0, new Entry(1, sent + 1, EntryType.NORMAL, data))));
+        driverHarness.settle();
     }
 }

@@ -38,7 +38,6 @@ import org.slf4j.LoggerFactory;
  */
 final class BoltStore {
     private static final Logger LOG = LoggerFactory.getLogger(BoltStore.class);
-    private static final int HEAP_PARTS_PER_CACHE = 8;
 
     private final BoltFolder folder;
     private final DatabaseFile file;
@@ -66,7 +65,7 @@ final class BoltStore {
         durable = contents.meta;
         origin = contents.origin;
         sums = contents.sums;
-        cache = new PageCache(folder.options().cacheBytesOr(HEAP_PARTS_PER_CACHE), durable.pageSize());
+        cache = new PageCache(folder.options().heapCacheBytes(), durable.pageSize());
         free = new Freelist(contents.used, Math.toIntExact(durable.highWater()));
         early = new EarlySync(file.disk()::sync);
         newest = new BoltState(1, durable.root(), reader(sums), new TreeMap<>(), contents.tallies, LogMark.ZERO);

@@ -30,11 +30,9 @@ final class BucketStore implements SealedBatch.Visitor {
     /** Heap size at which a page is split. */
     static final int PAGE_BYTES = 16 << 10;
     /**
-     * A page that is not cached here comes from the system's cache in some microseconds. Cached pages are expensive for the garbage
+     * Limit of the default. A page that is not cached here comes from the system's cache in some microseconds. Cached pages are expensive for the garbage
      * collector: they live long enough to be copied and are soon replaced, and these collections pause the node.
      */
-    private static final int HEAP_PARTS_PER_CACHE = 64;
-    /** Limit of the default, which a large machine would otherwise make so large that collections take long. */
     private static final long MAX_DEFAULT_CACHE_BYTES = 128L << 20;
     private static final int FILLING_CACHE_MIB = 1;
 
@@ -70,7 +68,7 @@ final class BucketStore implements SealedBatch.Visitor {
 
     /** Opens the store on the disk, or starts an empty one if there are no bytes; closes the disk if that fails. */
     static BucketStore open(StoreDisk disk, EngineOptions options, BlockFileStore.Mode mode) throws IOException {
-        long cacheBytes = options.cacheBytes() > 0 ? options.cacheBytes() : Math.min(options.cacheBytesOr(HEAP_PARTS_PER_CACHE), MAX_DEFAULT_CACHE_BYTES);
+        long cacheBytes = options.cacheBytes() > 0 ? options.cacheBytes() : Math.min(options.heapCacheBytes(), MAX_DEFAULT_CACHE_BYTES);
         int cacheMiB = Math.clamp(cacheBytes >> 20, 1, Integer.MAX_VALUE);
         try {
             BlockFileStore file = new BlockFileStore(disk, Map.of("cacheSize", cacheMiB, "pageSplitSize", PAGE_BYTES), mode);

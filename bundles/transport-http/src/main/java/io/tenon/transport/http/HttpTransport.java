@@ -119,7 +119,7 @@ public final class HttpTransport implements PeerTransport, PeerStreams, MetricSo
      */
     static RequestMemory memory(NodeConfig.Limits limits) {
         long mostMessageBytes = APPEND_BYTES + limits.maxRequestBytes() + ENTRY_OVERHEAD_BYTES;
-        return new RequestMemory(Math.max(HeapBudget.PEER_REQUESTS.bytes(), mostMessageBytes), RequestMemory.STALL_TIME, System::nanoTime);
+        return RequestMemory.of(HeapBudget.PEER_REQUESTS, mostMessageBytes);
     }
 
     /** Called on the apply loop. */

@@ -34,7 +34,6 @@ public final class RequestMemory {
     private final long limitBytes;
     /** Granted whatever the other users of the heap hold. */
     private final long guaranteedBytes;
-    private final HeapAccount account = HeapAccount.open(this::takenBytes);
     private final long stallNanos;
     private final LongSupplier clockNanos;
     private final LongAdder refused;
@@ -43,6 +42,7 @@ public final class RequestMemory {
     private final SequencedSet<Share> shares = new LinkedHashSet<>();
     /** Written under the lock. */
     private volatile long takenBytes;
+    private final HeapAccount account;
 
     /**
      * A budget that does not yield to the other users of the heap.
@@ -51,31 +51,40 @@ public final class RequestMemory {
      * @param clockNanos as {@link System#nanoTime}
      */
     public RequestMemory(long limitBytes, Duration stallTime, LongSupplier clockNanos) {
-        this(limitBytes, limitBytes, stallTime, clockNanos);
+        this(new Limits(HeapBudget.REQUESTS, limitBytes, limitBytes), stallTime, clockNanos);
     }
 
-    private RequestMemory(long limitBytes, long guaranteedBytes, Duration stallTime, LongSupplier clockNanos) {
-        this.limitBytes = limitBytes;
-        this.guaranteedBytes = guaranteedBytes;
+    private RequestMemory(Limits limits, Duration stallTime, LongSupplier clockNanos) {
+        limitBytes = limits.maxBytes;
+        guaranteedBytes = limits.guaranteedBytes;
         this.stallNanos = stallTime.toNanos();
         this.clockNanos = clockNanos;
         refused = new LongAdder();
         parts = Optional.of(new RequestMemory(this));
+        account = HeapAccount.open(limits.user, this::takenBytes, this::onShortage);
     }
 
     private RequestMemory(RequestMemory whole) {
         limitBytes = whole.limitBytes / 2;
-        guaranteedBytes = limitBytes;
+        guaranteedBytes = FREE_BYTES;
         stallNanos = PART_TIME.toNanos();
         clockNanos = whole.clockNanos;
         refused = whole.refused;
         parts = Optional.empty();
+        account = HeapAccount.open(HeapBudget.CALL_QUEUES, this::takenBytes, this::onShortage);
     }
 
-    /** The budget of the clients' requests. It yields to the other users of the heap, but the largest request always fits. */
+    private record Limits(HeapBudget user, long maxBytes, long guaranteedBytes) {
+    }
+
+    /** The budget of one user of the heap. It yields to the others, but a request of {@code largestBytes} always fits. */
+    public static RequestMemory of(HeapBudget user, long largestBytes) {
+        return new RequestMemory(new Limits(user, Math.max(user.bytes(), largestBytes), largestBytes), STALL_TIME, System::nanoTime);
+    }
+
+    /** The budget of the clients' requests. */
     public static RequestMemory ofHeap(NodeConfig.Limits limits) {
-        long largestBytes = (long) LARGEST_FORM * limits.maxRequestBytes();
-        return new RequestMemory(Math.max(HeapBudget.REQUESTS.bytes(), largestBytes), largestBytes, STALL_TIME, System::nanoTime);
+        return of(HeapBudget.REQUESTS, (long) LARGEST_FORM * limits.maxRequestBytes());
     }
 
     /**
@@ -227,10 +236,7 @@ public final class RequestMemory {
         shares.remove(share);
         long moreBytes = Math.max(0, wantedBytes - share.bytes);
         while (!fits(moreBytes) && !shares.isEmpty() && nowNanos - shares.getFirst().progressNanos >= stallNanos) {
-            Share stalled = shares.getFirst();
-            giveBack(stalled);
-            refused.increment();
-            stalled.onLost.run();
+            endOldest();
         }
         boolean fits = fits(moreBytes);
         if (fits) {
@@ -242,6 +248,20 @@ public final class RequestMemory {
             shares.addLast(share);
         }
         return fits;
+    }
+
+    private synchronized void onShortage(long missingBytes) {
+        long keptBytes = Math.max(guaranteedBytes, takenBytes - missingBytes);
+        while (takenBytes > keptBytes && shares.size() > 1 && clockNanos.getAsLong() - shares.getFirst().progressNanos >= stallNanos) {
+            endOldest();
+        }
+    }
+
+    private void endOldest() {
+        Share stalled = shares.getFirst();
+        giveBack(stalled);
+        refused.increment();
+        stalled.onLost.run();
     }
 
     private boolean fits(long moreBytes) {

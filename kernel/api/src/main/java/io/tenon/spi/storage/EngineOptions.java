@@ -18,4 +18,9 @@ public record EngineOptions(long cacheBytes, boolean sync) {
     public long cacheBytesOr(int heapParts) {
         return cacheBytes > 0 ? cacheBytes : HeapBudget.heapBytes() / heapParts;
     }
+
+    /** The size of a cache that lies in the heap: the flag's value, or else the part that the heap's budget has for it. */
+    public long heapCacheBytes() {
+        return cacheBytes > 0 ? cacheBytes : HeapBudget.ENGINE_CACHE.bytes();
+    }
 }

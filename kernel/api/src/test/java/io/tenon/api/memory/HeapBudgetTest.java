@@ -5,28 +5,34 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.ref.Reference;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class HeapBudgetTest {
 
-    private static Stream<HeapBudget> users(HeapBudget.Kind kind) {
-        return Arrays.stream(HeapBudget.values()).filter(user -> user.kind == kind);
+    private final AtomicLong stateBytes = new AtomicLong();
+    private final AtomicLong answerBytes = new AtomicLong();
+    private final List<Long> shortages = new ArrayList<>();
+    private final HeapAccount state = HeapAccount.open(HeapBudget.STATE, stateBytes::get);
+    private final HeapAccount answers = HeapAccount.open(HeapBudget.ANSWERS, answerBytes::get, shortages::add);
+
+    @AfterEach
+    void emptyAccounts() {
+        stateBytes.set(0);
+        answerBytes.set(0);
+        Reference.reachabilityFence(state);
     }
 
     @Test
-    void poolMinimumsAndReserveAreTheHeap() {
-        assertEquals(HeapBudget.UNITS, HeapBudget.POOL_UNITS + users(HeapBudget.Kind.YIELDS).count() * HeapBudget.MIN_UNITS + HeapBudget.RESERVE_UNITS);
-    }
-
-    @Test
-    void guaranteedUsersFitIntoThePoolTogether() {
-        assertTrue(users(HeapBudget.Kind.GUARANTEED).mapToInt(user -> user.units).sum() <= HeapBudget.POOL_UNITS);
+    void partsLeaveAPoolInEveryHeapFrom64MiB() {
+        for (long heapBytes = 64L << 20; heapBytes <= 64L << 30; heapBytes += 4 << 20) {
+            assertTrue(HeapBudget.poolBytesOf(heapBytes) > 0, "heap of " + heapBytes + " bytes");
+        }
     }
 
     @Test
@@ -38,26 +44,54 @@ class HeapBudgetTest {
     }
 
     @Test
-    void accountGetsTheRestOfThePoolOrItsMinimum() {
-        long minBytes = HeapBudget.heapBytes() / HeapBudget.UNITS;
-        HeapAccount account = HeapAccount.open(() -> 1_000);
-        AtomicLong otherBytes = new AtomicLong(HeapAccount.poolBytes() / 2);
-        HeapAccount other = HeapAccount.open(otherBytes::get);
-        try {
-            assertTrue(account.admits(HeapAccount.poolBytes() / 4));
-            assertFalse(account.admits(HeapAccount.poolBytes() / 2 + 2));
-            otherBytes.set(HeapAccount.poolBytes());
-            assertEquals(minBytes, account.limitBytes());
-            assertTrue(other.admits(HeapAccount.poolBytes() / 2), "its own bytes do not count against it");
-        } finally {
-            otherBytes.set(0);
-        }
+    void accountLeavesMemoryToTheNextUser() {
+        HeapAccount lists = HeapAccount.open(HeapBudget.LISTS, () -> 0);
+        long aloneBytes = answers.limitBytes();
+        answerBytes.set(aloneBytes);
+        assertEquals(aloneBytes, answers.limitBytes(), "its own bytes do not count against it");
+        assertTrue(lists.limitBytes() > aloneBytes / 5 && lists.limitBytes() < aloneBytes / 3);
+        answerBytes.set(HeapAccount.poolBytes());
+        assertEquals(HeapBudget.LISTS.minBytes(), lists.limitBytes());
+    }
+
+    @Test
+    void growingStateLowersLimitsBeforeItReclaims() {
+        long lentBytes = answers.limitBytes();
+        answerBytes.set(lentBytes);
+        stateBytes.set(HeapBudget.STATE.bytes() / 2);
+        HeapAccount.reclaim();
+        assertFalse(answers.admits(lentBytes));
+        assertEquals(List.of(), shortages);
+        stateBytes.set(HeapBudget.STATE.bytes());
+        HeapAccount.reclaim();
+        assertEquals(List.of(HeapAccount.totalBytes() - HeapAccount.poolBytes()), shortages);
+    }
+
+    @Test
+    void lastingMemoryYieldsOnlyToLastingMemory() {
+        HeapAccount watchers = HeapAccount.open(HeapBudget.WATCHERS, () -> 0);
+        long aloneBytes = watchers.lastingLimitBytes();
+        answerBytes.set(HeapAccount.poolBytes());
+        stateBytes.set(1_000);
+        assertEquals(aloneBytes - 1_000, watchers.lastingLimitBytes());
+    }
+
+    @Test
+    void counterTakesOneItemAlsoFromAFullPool() {
+        HeapCounter counter = new HeapCounter(HeapBudget.CALL_QUEUES, Long.MAX_VALUE / 2);
+        long itemBytes = HeapBudget.CALL_QUEUES.bytes();
+        stateBytes.set(HeapAccount.poolBytes());
+        assertTrue(counter.tryTake(itemBytes));
+        assertFalse(counter.tryTake(1));
+        stateBytes.set(0);
+        assertTrue(counter.tryTake(1));
+        counter.release(itemBytes + 1);
     }
 
     @Test
     void accountWithoutUserCountsNoMore() {
         long bytes = HeapAccount.poolBytes();
-        List<HeapAccount> user = new ArrayList<>(List.of(HeapAccount.open(() -> bytes)));
+        List<HeapAccount> user = new ArrayList<>(List.of(HeapAccount.open(HeapBudget.STATE, () -> bytes)));
         assertTrue(HeapAccount.totalBytes() >= bytes);
         assertNotNull(user.removeFirst());
         System.gc();

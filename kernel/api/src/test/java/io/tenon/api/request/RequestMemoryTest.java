@@ -99,7 +99,7 @@ class RequestMemoryTest {
         NodeConfig.Limits limits = Flags.parse(Map.of("max-request-bytes", String.valueOf(Math.min(HeapBudget.REQUESTS.bytes() / 8, 256 << 20)))).limits();
         RequestMemory.Share share = RequestMemory.ofHeap(limits).share(() -> { });
         AtomicLong stateBytes = new AtomicLong(HeapAccount.poolBytes());
-        HeapAccount state = HeapAccount.open(stateBytes::get);
+        HeapAccount state = HeapAccount.open(HeapBudget.STATE, stateBytes::get);
         try {
             assertTrue(share.take(4L * limits.maxRequestBytes()));
             assertFalse(share.take(HeapBudget.REQUESTS.bytes()));

@@ -76,6 +76,7 @@ public final class NodeParts {
     private final StallDetector stalls;
     @SuppressWarnings("UnusedVariable") // An account counts as long as its user refers to it.
     private final HeapAccount heapAccount;
+    private final HeapAccount feedAccount;
     private volatile BooleanSupplier serves = () -> true;
     private volatile long changeFeedBytes;
     private volatile long flagsChangedNanos;
@@ -124,7 +125,9 @@ public final class NodeParts {
         snapshots = new Snapshots(new Snapshots.Dependencies(host, log::release, storage, machines, applyLoop, messageRouter, pipeline.consensus(),
                 environment.databaseFiles(), generations, stateMemory(), onFailure));
         stalls = new StallDetector(new StallDetector.Parts(host, applyLoop, storage, pipeline.consensus()), config.timing());
-        heapAccount = HeapAccount.open(() -> stateMemory().usedBytes() + pipeline.waitingBytes() + storage.sealedBytes());
+        heapAccount = HeapAccount.open(HeapBudget.STATE, stateMemory()::usedBytes);
+        feedAccount = HeapAccount.open(HeapBudget.CHANGE_FEED, storage.changes()::sizeBytes);
+        applyLoop.onTick(_ -> HeapAccount.reclaim());
     }
 
     /**
@@ -145,7 +148,8 @@ public final class NodeParts {
     }
 
     private void resizeChangeFeed(long nowNanos) {
-        long bytes = changeFeedBytes;
+        // The feed yields only to the state, because its reader may lose the entries that do not fit.
+        long bytes = Math.min(changeFeedBytes, feedAccount.lastingLimitBytes());
         if ((bytes > 0 || nowNanos - flagsChangedNanos > FEED_END_DELAY_NANOS) && !storage.isInEntry()) {
             storage.changes().resize(bytes, applyLoop.applied(), () -> machines.keyspace().revision());
         }

@@ -32,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -62,6 +63,8 @@ public final class CallServices implements MetricSource, RequestParser.Memory {
     private volatile SlowLimit slowLimit = new SlowLimit("", 0);
     private final CallTimes times;
     private final Map<EventExecutor, EventLoopQueue> loopQueues = new ConcurrentHashMap<>();
+    private final EventLoopQueue.Memory loopMemory = new EventLoopQueue.Memory();
+    private final Function<EventExecutor, EventLoopQueue> newLoopQueue = loop -> new EventLoopQueue(loop, loopMemory);
     private final NodeConfig config;
     private final Cluster cluster;
     private final LeaderView leader;
@@ -186,7 +189,7 @@ public final class CallServices implements MetricSource, RequestParser.Memory {
     /** The client ports have event loops of their own, which end with them. */
     private EventLoopQueue newQueue(EventExecutor loop) {
         loopQueues.keySet().removeIf(EventExecutor::isTerminated);
-        return loopQueues.computeIfAbsent(loop, EventLoopQueue::new);
+        return loopQueues.computeIfAbsent(loop, newLoopQueue);
     }
 
     /** Why calls with these headers are refused now, if they are; independent of the request. */

@@ -3,6 +3,7 @@ package io.tenon.edge.grpc.call;
 import io.netty.util.concurrent.EventExecutor;
 import io.tenon.api.CallContext;
 import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.HeapCounter;
 import io.tenon.api.request.RequestMemory;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
@@ -10,7 +11,6 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,16 +25,12 @@ import org.slf4j.LoggerFactory;
 public final class EventLoopQueue implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(EventLoopQueue.class);
 
-    /** Requests up to this size are always served. */
+    /** Requests up to this size are always served. If they counted, a flood of them would get the larger requests of other clients refused. */
     private static final int SMALL_BYTES = 4 << 10;
-    /** Limit of the others, on one event loop. */
-    private static final long MOST_REQUEST_BYTES = HeapBudget.OPEN_CALLS.bytes() / 2;
-    /** Large requests leave a quarter of that to the others. */
-    private static final long MAX_LARGE_REQUEST_BYTES = MOST_REQUEST_BYTES / 4 * 3;
+    /** Large requests leave this much of the limit to the others. */
+    private static final long SPARED_REQUEST_BYTES = HeapBudget.CALL_QUEUES.bytes() / 4;
     /** Answers up to this size are not counted. The limit of open calls bounds their sum. */
     private static final int SMALL_ANSWER_BYTES = 2 << 10;
-    /** Limit of the other answers that wait for one event loop. */
-    private static final long MAX_ANSWER_BYTES = HeapBudget.ANSWERS.bytes() / 2;
     /** The answers of one connection in one turn: enough to share a system call, and a millisecond of work at most. */
     static final int MAX_ANSWERS_IN_TURN = 64;
     /** The pieces that all long answers together may write in one round without queueing. With TLS, they are about a millisecond of work too. */
@@ -43,10 +39,7 @@ public final class EventLoopQueue implements Executor {
     private static final int MIN_PIECE_BYTES = 32 << 10;
 
     private final EventExecutor loop;
-    /** Of the requests that wait for the node. Owned by the event loop. */
-    private long requestBytes;
-    /** Of the answers that wait for the event loop. */
-    private final AtomicLong answerBytes = new AtomicLong();
+    private final Memory memory;
     /** Of the current round. If it is not 0, a task that resets it is queued. Owned by the event loop. */
     private long burstBytes;
     private final CallContext anonymous = new CallContext(this, "");
@@ -60,8 +53,15 @@ public final class EventLoopQueue implements Executor {
     /** Calls that wait for an answer. Written only by the event loop. */
     private final AtomicInteger callsInFlight = new AtomicInteger();
 
-    public EventLoopQueue(EventExecutor loop) {
+    /** Counts the requests that wait for the node, and the answers that wait for an event loop. All loops share it, so their number adds no memory. */
+    public static final class Memory {
+        private final HeapCounter requests = new HeapCounter(HeapBudget.CALL_QUEUES, HeapBudget.CALL_QUEUES.bytes());
+        private final HeapCounter answers = new HeapCounter(HeapBudget.CALL_QUEUES, HeapBudget.CALL_QUEUES.bytes());
+    }
+
+    public EventLoopQueue(EventExecutor loop, Memory memory) {
         this.loop = loop;
+        this.memory = memory;
     }
 
     public EventExecutor loop() {
@@ -199,20 +199,14 @@ public final class EventLoopQueue implements Executor {
      * @return false if they are too many, and these are not few; then they are not counted
      */
     boolean takes(int bytes) {
-        long limitBytes = bytes > RequestMemory.FREE_BYTES ? MAX_LARGE_REQUEST_BYTES : MOST_REQUEST_BYTES;
-        boolean taken = bytes <= SMALL_BYTES || requestBytes + bytes <= limitBytes || requestBytes == 0;
-        requestBytes += taken ? counted(bytes) : 0;
-        return taken;
+        return bytes <= SMALL_BYTES || memory.requests.tryTake(bytes, bytes > RequestMemory.FREE_BYTES ? SPARED_REQUEST_BYTES : 0);
     }
 
     /** Called on the event loop. */
     void gives(int bytes) {
-        requestBytes -= counted(bytes);
-    }
-
-    /** Small requests are never refused here. If they counted, a flood of them would get the larger requests of other clients refused. */
-    private static int counted(int bytes) {
-        return bytes <= SMALL_BYTES ? 0 : bytes;
+        if (bytes > SMALL_BYTES) {
+            memory.requests.release(bytes);
+        }
     }
 
     /**
@@ -221,17 +215,17 @@ public final class EventLoopQueue implements Executor {
      * @return false if others wait, and they are too many together; the answer is counted all the same
      */
     boolean answerArrives(int bytes) {
-        if (bytes <= SMALL_ANSWER_BYTES) {
+        if (bytes <= SMALL_ANSWER_BYTES || memory.answers.tryTake(bytes)) {
             return true;
         }
-        long beforeBytes = answerBytes.getAndAdd(bytes);
-        return beforeBytes == 0 || beforeBytes + bytes <= MAX_ANSWER_BYTES;
+        memory.answers.take(bytes);
+        return false;
     }
 
     /** Thread-safe. */
     void answerLeaves(int bytes) {
         if (bytes > SMALL_ANSWER_BYTES) {
-            answerBytes.addAndGet(-bytes);
+            memory.answers.release(bytes);
         }
     }
 

@@ -33,8 +33,8 @@ final class ConcurrencyCall<Q extends MessageLite> extends StreamCall<Q> {
 
     @Override
     protected void take(Q request) {
+        service.enter(request.getSerializedSize());
         requestBytes = request.getSerializedSize();
-        service.enter(requestBytes);
         method.action().run(node, request, response -> send(ResponseWriter.of(response)))
                 .whenComplete((done, failure) -> end(failure == null ? Status.OK : status(failure)));
     }

@@ -5,13 +5,13 @@ import io.grpc.ServerCall;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.HeapCounter;
 import io.tenon.edge.grpc.call.CallServices;
 import io.tenon.edge.grpc.call.ResponseWriter;
 import io.tenon.edge.grpc.call.ServiceBuilder;
 import io.tenon.grpc.call.NodeCalls;
 import java.io.InputStream;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** Starts the calls of a service whose clients may wait in a {@link LockQueue}. Thread-safe. */
 final class ConcurrencyCalls {
@@ -22,8 +22,7 @@ final class ConcurrencyCalls {
     private final NodeCalls methods;
     private final AtomicInteger open = new AtomicInteger();
     /** For their requests: a name may have a megabyte, and is there several times. */
-    private final long mostBytes = HeapBudget.OPEN_CALLS.bytes() / 16;
-    private final AtomicLong requestBytes = new AtomicLong();
+    private final HeapCounter requests = new HeapCounter(HeapBudget.CALL_QUEUES, HeapBudget.CALL_QUEUES.bytes() / 8);
 
     ConcurrencyCalls(CallServices calls, NodeCalls methods) {
         this.calls = calls;
@@ -52,14 +51,14 @@ final class ConcurrencyCalls {
      * @throws RefusedException if too much waits already; a single request is always served
      */
     void enter(int bytes) {
-        if (requestBytes.addAndGet(bytes) > Math.max(bytes, mostBytes)) {
+        if (!requests.tryTake(bytes)) {
             throw Refusals.TOO_MANY_REQUESTS.asException();
         }
     }
 
     /** The call is over. */
     void leave(int bytes) {
-        requestBytes.addAndGet(-bytes);
+        requests.release(bytes);
         open.decrementAndGet();
     }
 }

@@ -15,7 +15,7 @@ class EventLoopQueueTest {
     private static final int TURN = EventLoopQueue.MAX_ANSWERS_IN_TURN;
 
     private final EmbeddedChannel loop = new EmbeddedChannel();
-    private final EventLoopQueue queue = new EventLoopQueue(loop.eventLoop());
+    private final EventLoopQueue queue = new EventLoopQueue(loop.eventLoop(), new EventLoopQueue.Memory());
     private final Object heavy = new Object();
     private final List<Integer> sent = new ArrayList<>();
 

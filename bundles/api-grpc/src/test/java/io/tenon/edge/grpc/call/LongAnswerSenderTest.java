@@ -28,7 +28,7 @@ class LongAnswerSenderTest {
     private static final int PIECES = 100;
 
     private final EmbeddedChannel loop = new EmbeddedChannel();
-    private final EventLoopQueue queue = new EventLoopQueue(loop.eventLoop());
+    private final EventLoopQueue queue = new EventLoopQueue(loop.eventLoop(), new EventLoopQueue.Memory());
     private Runnable afterWrite = () -> { };
 
     @Test

@@ -1,6 +1,7 @@
 package io.tenon.edge.json.gateway;
 
 import io.tenon.api.memory.HeapAccount;
+import io.tenon.api.memory.HeapBudget;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +19,7 @@ final class ResponseMemory {
     private final LongSupplier nanoTime;
     private final long maxBytes;
     private final AtomicLong usedBytes = new AtomicLong();
-    private final HeapAccount account = HeapAccount.open(usedBytes::get);
+    private final HeapAccount account = HeapAccount.open(HeapBudget.JSON_RESPONSES, usedBytes::get, this::onShortage);
     private final Set<Share> shares = ConcurrentHashMap.newKeySet();
 
     ResponseMemory(long bytes, LongSupplier nanoTime) {
@@ -35,11 +36,17 @@ final class ResponseMemory {
         return new Share(cutOff);
     }
 
-    /** Disconnects clients that do not read; false if that frees too little. */
-    private boolean cutOff(long wantedBytes) {
+    private void onShortage(long missingBytes) {
+        if (shares.size() > 1) {
+            cutOff(missingBytes, HeapAccount.IDLE_TIMEOUT.toNanos());
+        }
+    }
+
+    /** Disconnects clients that have not read for this time; false if that frees too little. */
+    private boolean cutOff(long wantedBytes, long idleNanos) {
         long comingBytes = 0;
         for (Share share : shares) {
-            if (comingBytes < wantedBytes && share.isStuck()) {
+            if (comingBytes < wantedBytes && share.isStuck(idleNanos)) {
                 comingBytes += share.heldBytes.get();
                 share.isCutOff = true;
                 share.cutOff.run();
@@ -64,7 +71,7 @@ final class ResponseMemory {
         boolean take(int bytes) {
             long allBytes = usedBytes.addAndGet(bytes);
             boolean fitsAlone = allBytes == bytes && bytes <= maxBytes;
-            if (!fitsAlone && !fits(allBytes) && !ResponseMemory.this.cutOff(bytes)) {
+            if (!fitsAlone && !fits(allBytes) && !ResponseMemory.this.cutOff(bytes, PATIENCE_NANOS)) {
                 usedBytes.addAndGet(-bytes);
                 return false;
             }
@@ -102,8 +109,8 @@ final class ResponseMemory {
             shares.remove(this);
         }
 
-        private boolean isStuck() {
-            return !isCutOff && heldBytes.get() > 0 && nanoTime.getAsLong() - tookAtNanos > PATIENCE_NANOS;
+        private boolean isStuck(long idleNanos) {
+            return !isCutOff && heldBytes.get() > 0 && nanoTime.getAsLong() - tookAtNanos > idleNanos;
         }
     }
 }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.memory.HeapAccount;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.testkit.state.FullHeapPool;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +71,7 @@ class ResponseMemoryTest {
     void messageIsRefusedWhileOthersFillTheHeap() {
         ResponseMemory.Share share = new ResponseMemory(Long.MAX_VALUE, nowNanos::get).share(() -> { });
         try (FullHeapPool pool = new FullHeapPool()) {
-            assertTrue(share.take(Math.toIntExact(pool.minBytes())));
+            assertTrue(share.take(Math.toIntExact(pool.minBytes(HeapBudget.JSON_RESPONSES))));
             assertFalse(share.take(1));
         }
         assertTrue(share.take(1));
@@ -79,11 +81,28 @@ class ResponseMemoryTest {
     @Test
     void onlyMessageIsAcceptedWhileOthersFillTheHeap() {
         try (FullHeapPool pool = new FullHeapPool()) {
-            int maxBytes = Math.toIntExact(2 * pool.minBytes());
+            int maxBytes = Math.toIntExact(2 * pool.minBytes(HeapBudget.JSON_RESPONSES));
             ResponseMemory.Share share = new ResponseMemory(maxBytes, nowNanos::get).share(() -> { });
             assertFalse(share.take(maxBytes + 1));
             assertTrue(share.take(maxBytes));
             share.close();
         }
+    }
+
+    @Test
+    void idleClientLosesItsMemoryToTheState() {
+        ResponseMemory large = new ResponseMemory(Long.MAX_VALUE, nowNanos::get);
+        ResponseMemory.Share idle = large.share(() -> cut.add("idle"));
+        ResponseMemory.Share busy = large.share(() -> cut.add("busy"));
+        int bytes = Math.toIntExact(HeapBudget.JSON_RESPONSES.bytes() / 2);
+        assertTrue(idle.take(bytes) && busy.take(bytes));
+        pass(HeapAccount.IDLE_TIMEOUT.toNanos() + 1);
+        busy.clientTakes();
+        try (FullHeapPool _ = new FullHeapPool()) {
+            HeapAccount.reclaim();
+        }
+        assertEquals(List.of("idle"), cut);
+        idle.close();
+        busy.close();
     }
 }

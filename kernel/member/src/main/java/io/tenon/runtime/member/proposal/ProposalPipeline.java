@@ -8,6 +8,8 @@ import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Proposal.DropReason;
+import io.tenon.api.memory.HeapAccount;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.proposal.Precondition;
 import io.tenon.api.proposal.SlowRequest;
 import io.tenon.api.request.ParsedSize;
@@ -56,6 +58,7 @@ public final class ProposalPipeline {
     private final Queue<PendingRequest> dropped = new ConcurrentLinkedQueue<>();
     private final CurrentConsensus consensus = new CurrentConsensus();
     private final AtomicLong waitingBytes = new AtomicLong();
+    private final HeapAccount account = HeapAccount.open(HeapBudget.PROPOSALS, waitingBytes::get);
     /** Taken by waiting requests, by their kind: a client that repeats alarms or compactions must not take the places of expiry. */
     private final AtomicLongArray reservedBytes = new AtomicLongArray(RequestKind.values().length);
     private final LongAdder failed = new LongAdder();
@@ -194,7 +197,8 @@ public final class ProposalPipeline {
         if (content.reservedBytes > 0) {
             return environment.check.checkAgain(content.kind, content.request);
         }
-        boolean noRoom = waitingBytes.get() + content.heapBytes > bounds.mostWaitingBytes() && !waiting.isEmpty();
+        long allBytes = waitingBytes.get() + content.heapBytes;
+        boolean noRoom = (allBytes > bounds.mostWaitingBytes() || !account.admits(allBytes)) && !waiting.isEmpty();
         if (noRoom || waiting.mappingCount() >= bounds.mostWaiting()) {
             return Optional.of(Refusals.TOO_MANY_REQUESTS);
         }

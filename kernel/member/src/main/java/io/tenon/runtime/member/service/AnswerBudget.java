@@ -52,7 +52,7 @@ public final class AnswerBudget implements AnswerMemory {
     private final Executor later;
     /** Written under the lock. */
     private volatile long takenBytes;
-    private final HeapAccount account = HeapAccount.open(this::takenBytes);
+    private final HeapAccount account;
     /** The share that has been idle longest comes first. */
     private final SequencedSet<Held> held = new LinkedHashSet<>();
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -74,6 +74,7 @@ public final class AnswerBudget implements AnswerMemory {
         maxPassedBytes = 0;
         noRoom = NO_ROOM;
         lists = new AnswerBudget(listBytes, clockNanos, later);
+        account = HeapAccount.open(HeapBudget.ANSWERS, this::takenBytes, this::onShortage);
     }
 
     private AnswerBudget(long listBytes, LongSupplier clockNanos, Executor later) {
@@ -84,6 +85,7 @@ public final class AnswerBudget implements AnswerMemory {
         maxPassedBytes = limitBytes / PASSING_PARTS;
         noRoom = Refusals.TOO_MANY_REQUESTS;
         lists = this;
+        account = HeapAccount.open(HeapBudget.LISTS, this::takenBytes, this::onShortage);
     }
 
     /** A budget that fits this process. */
@@ -135,7 +137,7 @@ public final class AnswerBudget implements AnswerMemory {
     public Optional<Share> takeAhead(long bytes, Runnable reclaim) {
         List<Held> resting;
         synchronized (this) {
-            resting = resting(takenBytes + bytes - 2 * limitBytes, clockNanos.getAsLong());
+            resting = resting(takenBytes + bytes - 2 * limitBytes, LONGEST_REST);
         }
         resting.forEach(share -> call(share.reclaim, share));
         synchronized (this) {
@@ -187,7 +189,7 @@ public final class AnswerBudget implements AnswerMemory {
             }
             refusedCount += late.size();
             if (!waiting.isEmpty()) {
-                resting.addAll(resting(takenBytes + waiting.peek().share.bytes - Math.min(limitBytes, account.limitBytes()), nowNanos));
+                resting.addAll(resting(takenBytes + waiting.peek().share.bytes - Math.min(limitBytes, account.limitBytes()), LONGEST_REST));
                 later.execute(this::look);
             }
         }
@@ -196,12 +198,21 @@ public final class AnswerBudget implements AnswerMemory {
         grantWaiting();
     }
 
-    /** The idle shares, as many as make up for the missing bytes. */
-    private List<Held> resting(long missingBytes, long nowNanos) {
+    private void onShortage(long missingBytes) {
+        List<Held> resting;
+        synchronized (this) {
+            resting = resting(held.size() > 1 ? missingBytes : 0, HeapAccount.IDLE_TIMEOUT);
+        }
+        resting.forEach(share -> call(share.reclaim, share));
+    }
+
+    /** The shares that have been idle for this time, as many as make up for the missing bytes. */
+    private List<Held> resting(long missingBytes, Duration idleTime) {
+        long nowNanos = clockNanos.getAsLong();
         List<Held> resting = new ArrayList<>();
         long missing = missingBytes;
         for (Held share : held) {
-            if (missing <= 0 || nowNanos - share.restsSinceNanos < LONGEST_REST.toNanos()) {
+            if (missing <= 0 || nowNanos - share.restsSinceNanos < idleTime.toNanos()) {
                 break;
             }
             missing -= share.bytes;

@@ -95,6 +95,11 @@ public final class ChangeBuffer {
         limit(maxBytes);
     }
 
+    /** The heap of the recorded entries. Thread-safe. */
+    public long sizeBytes() {
+        return sizeBytes.get();
+    }
+
     private void limit(long bytes) {
         checksums = bytes > 0 && checksums.length() == 0 ? new AtomicLongArray(MAX_CHECKSUMS) : checksums;
         maxBytes = bytes;

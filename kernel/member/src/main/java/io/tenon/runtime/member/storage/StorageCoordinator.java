@@ -3,6 +3,8 @@ package io.tenon.runtime.member.storage;
 import io.tenon.api.backup.ChangeFeed.StoreView;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.loop.LoopHost;
+import io.tenon.api.memory.HeapAccount;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.spi.state.DerivedRows;
 import io.tenon.spi.state.Rows;
@@ -66,6 +68,7 @@ public final class StorageCoordinator {
     private boolean holdsDerivedRows;
     private volatile EngineSize lastSize = new EngineSize(0, 0);
     private final AtomicLong sealedBytes = new AtomicLong();
+    private final HeapAccount account = HeapAccount.open(HeapBudget.UNSAVED_ROWS, sealedBytes::get);
     private long openSinceNanos;
     /** The newest index that {@link #sealIfDue} has seen, and since when the open batch has been idle. */
     private long seenIndex = -1;
@@ -202,7 +205,10 @@ public final class StorageCoordinator {
 
     /** False while so many rows are unsaved that the loop must not apply more. */
     public boolean hasRoom() {
-        return !holdsDerivedRows && sealedBytes.get() + open().sizeBytes() < limits.mostTailBytes();
+        long sealed = sealedBytes.get();
+        long unsavedBytes = sealed + open().sizeBytes();
+        // The loop waits for the pool only while a commit is under way, whose end wakes it.
+        return !holdsDerivedRows && unsavedBytes < limits.mostTailBytes() && (sealed == 0 || account.admits(unsavedBytes));
     }
 
     /** An entry was applied, but some of its rows come later: nothing is sealed before {@link #entryComplete}. */

@@ -9,6 +9,8 @@ import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
 import io.tenon.api.answer.AnswerMemory;
 import io.tenon.api.answer.AnswerMemory.Share;
+import io.tenon.api.memory.HeapAccount;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.testkit.state.FullHeapPool;
 import io.tenon.testkit.state.RecordedReply;
 import java.time.Duration;
@@ -153,7 +155,7 @@ class AnswerBudgetTest {
         RecordedReply<Share> waiting = new RecordedReply<>();
         Share first;
         try (FullHeapPool pool = new FullHeapPool()) {
-            first = large.tryTake(pool.minBytes(), NEVER_ASKED_BACK).orElseThrow();
+            first = large.tryTake(pool.minBytes(HeapBudget.ANSWERS), NEVER_ASKED_BACK).orElseThrow();
             large.take(1, NEVER_ASKED_BACK, waiting);
             assertFalse(waiting.done());
         }
@@ -198,5 +200,23 @@ class AnswerBudgetTest {
 
     private static void fail() {
         throw new IllegalStateException("a bug in a callback");
+    }
+
+    @Test
+    void idleAnswerLosesItsMemoryToTheState() {
+        AnswerBudget large = new AnswerBudget(Long.MAX_VALUE / 4, 200, () -> nowNanos, later::add);
+        List<String> lost = new ArrayList<>();
+        Share idle = large.tryTake(HeapBudget.ANSWERS.bytes() / 2, () -> lost.add("idle")).orElseThrow();
+        Share busy = large.tryTake(HeapBudget.ANSWERS.bytes() / 2, () -> lost.add("busy")).orElseThrow();
+        pass(HeapAccount.IDLE_TIMEOUT);
+        busy.touch();
+        HeapAccount.reclaim();
+        assertEquals(List.of(), lost);
+        try (FullHeapPool _ = new FullHeapPool()) {
+            HeapAccount.reclaim();
+        }
+        assertEquals(List.of("idle"), lost);
+        idle.release();
+        busy.release();
     }
 }

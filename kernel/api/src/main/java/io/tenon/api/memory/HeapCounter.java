@@ -1,0 +1,41 @@
+package io.tenon.api.memory;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Counts the bytes of a queue with a {@link HeapAccount}. An empty queue takes any one item, so that no request is impossible. Thread-safe; takes no lock. */
+public final class HeapCounter {
+    private final long maxBytes;
+    private final AtomicLong usedBytes = new AtomicLong();
+    private final HeapAccount account;
+
+    /** @param maxBytes the limit while the pool has enough memory */
+    public HeapCounter(HeapBudget user, long maxBytes) {
+        this.maxBytes = maxBytes;
+        account = HeapAccount.open(user, usedBytes::get);
+    }
+
+    /** Counts the bytes if they fit; otherwise counts nothing, and returns false. */
+    public boolean tryTake(long bytes) {
+        return tryTake(bytes, 0);
+    }
+
+    /** As {@link #tryTake(long)}, for bytes that have to leave {@code sparedBytes} of the limit to others. */
+    public boolean tryTake(long bytes, long sparedBytes) {
+        long allBytes = usedBytes.addAndGet(bytes);
+        boolean fits = allBytes == bytes || (allBytes + sparedBytes <= maxBytes && account.admits(allBytes));
+        if (!fits) {
+            release(bytes);
+        }
+        return fits;
+    }
+
+    /** Counts bytes that cannot be refused. */
+    public void take(long bytes) {
+        usedBytes.addAndGet(bytes);
+    }
+
+    /** Gives back bytes that were counted. */
+    public void release(long bytes) {
+        usedBytes.addAndGet(-bytes);
+    }
+}
