@@ -1,6 +1,5 @@
 package io.tenon.auth;
 
-import com.google.protobuf.ByteString;
 import io.tenon.api.CallContext;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
@@ -14,7 +13,6 @@ import io.tenon.api.proposal.Proposals;
 import io.tenon.spi.state.Ports;
 import io.tenon.wire.etcdserverpb.RequestHeader;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -117,7 +115,7 @@ final class AuthGate implements Gate {
             }
             if (!asksForLeases(pendingCheck.demand)) {
                 // Only the apply loop knows the other keys of a put's lease. It checks them when the entry is applied.
-                judge(new PermissionChecks(seen, _ -> List.of(), PermissionTree.Order.of(compat)), pendingCheck.demand, call.caller());
+                judge(new PermissionChecks(seen, Optional.empty(), PermissionTree.Order.of(compat)), pendingCheck.demand, call.caller());
                 checkRevision(seen, pendingCheck.demand, call.caller());
             }
         } catch (RefusedException no) {
@@ -217,7 +215,7 @@ final class AuthGate implements Gate {
         try {
             call = pendingCheck.call.by(caller(seen, pendingCheck.call));
             checkUser(call);
-            judgeLeases(new PermissionChecks(seen, lease -> ports.orElseThrow().leases().keysOf(lease), PermissionTree.Order.of(compat)),
+            judgeLeases(new PermissionChecks(seen, ports, PermissionTree.Order.of(compat)),
                     pendingCheck.demand, call.caller());
         } catch (RefusedException no) {
             pendingCheck.reply.refuse(no.refusal());
@@ -230,7 +228,7 @@ final class AuthGate implements Gate {
         if (!(demand instanceof Demand.KeysOfLeases)) {
             judge(permissionChecks, demand, who);
         } else if (!permissionChecks.isAdmin(who)) {
-            ports.orElseThrow().leases().forEachAttached(key -> permissionChecks.checkRange(who, key, ByteString.EMPTY, Demand.Use.READ));
+            ports.orElseThrow().leases().forEach(lease -> permissionChecks.checkKeysOf(who, lease, Demand.Use.READ));
         }
     }
 

@@ -1,7 +1,9 @@
 package io.tenon.auth;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.kv.KeyPrefix;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,7 @@ final class KeyIntervals {
     private static final ByteString INFINITY = ByteString.EMPTY;
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+    private static final Comparator<Interval> BY_BEGIN = Comparator.comparing(Interval::from, ORDER);
 
     private final List<Interval> intervals;
     private final Map<PermissionTree.Order, PermissionTree> trees;
@@ -45,7 +48,19 @@ final class KeyIntervals {
     /** True if one interval has all of these keys. Key and end are as in requests. */
     boolean covers(ByteString key, ByteString rangeEnd, PermissionTree.Order order) {
         Interval asked = interval(key, rangeEnd);
-        return asked.endsAfter(key) ? intervals.stream().anyMatch(interval -> interval.contains(asked)) : trees.get(order).allows(key, rangeEnd);
+        return asked.endsAfter(key) ? contains(asked) : trees.get(order).allows(key, rangeEnd);
+    }
+
+    /** True if one interval has all keys that begin with these bytes. */
+    boolean coversPrefix(ByteString prefix) {
+        return contains(interval(prefix, KeyPrefix.end(prefix)));
+    }
+
+    /** Only the last interval that begins at or before the asked one can contain it. */
+    private boolean contains(Interval asked) {
+        int found = Collections.binarySearch(intervals, asked, BY_BEGIN);
+        int last = found >= 0 ? found : -found - 2;
+        return last >= 0 && intervals.get(last).contains(asked);
     }
 
     /** True for a range whose end is not after its key. */
@@ -72,7 +87,7 @@ final class KeyIntervals {
         KeyIntervals build() {
             Map<PermissionTree.Order, PermissionTree> trees = Stream.of(PermissionTree.Order.values())
                     .collect(Collectors.toMap(order -> order, order -> new PermissionTree(parts, order)));
-            parts.sort(Comparator.comparing(Interval::from, ORDER));
+            parts.sort(BY_BEGIN);
             List<Interval> merged = new ArrayList<>();
             for (Interval part : parts) {
                 if (!merged.isEmpty() && merged.getLast().reaches(part.from)) {
@@ -81,6 +96,7 @@ final class KeyIntervals {
                     merged.add(part);
                 }
             }
+            merged.removeIf(interval -> !interval.endsAfter(interval.from));
             return new KeyIntervals(merged, trees);
         }
 

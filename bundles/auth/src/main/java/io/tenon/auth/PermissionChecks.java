@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.auth.Demand.Use;
 import io.tenon.auth.AuthData.RangePermissions;
+import io.tenon.spi.state.Ports;
 import io.tenon.spi.state.RequestKind;
 import io.tenon.wire.authpb.User;
 import io.tenon.wire.etcdserverpb.Compare;
@@ -14,9 +15,10 @@ import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RequestHeader;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
-import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
-import java.util.function.LongFunction;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Checks a user's permissions. Entries are checked exactly as etcd checks them when it applies them: an entry that etcd accepts has to be accepted
@@ -26,16 +28,16 @@ import java.util.function.LongFunction;
  * check for an administrator uses only the store, so it accepts a header of any revision: the leader's entry for an expired lease is applied
  * although users change at the same time.
  *
- * @param keysOf the keys of a lease; none of one that does not exist
+ * @param ports empty outside of the apply loop, where a lease counts as one without keys
  */
-record PermissionChecks(AuthData authData, LongFunction<Collection<ByteString>> keysOf, PermissionTree.Order order) {
+record PermissionChecks(AuthData authData, Optional<Ports> ports, PermissionTree.Order order) {
 
     /** Whether an entry may be applied for the user that its header names. */
     void check(RequestKind kind, InternalRaftRequest request) {
         RequestHeader who = request.getHeader();
         switch (kind) {
             case RANGE -> check(who, request.getRange());
-            case PUT -> check(who, request.getPut());
+            case PUT -> check(who, request.getPut(), new HashSet<>());
             case DELETE_RANGE -> check(who, request.getDeleteRange());
             case TXN -> check(who, request.getTxn());
             case LEASE_REVOKE -> checkKeysOf(who, request.getLeaseRevoke().getID(), Use.WRITE);
@@ -50,9 +52,10 @@ record PermissionChecks(AuthData authData, LongFunction<Collection<ByteString>> 
         checkRange(who, range.getKey(), range.getRangeEnd(), Use.READ);
     }
 
-    private void check(RequestHeader who, PutRequest put) {
+    /** @param checkedLeases of the same request */
+    private void check(RequestHeader who, PutRequest put, Set<Long> checkedLeases) {
         checkRange(who, put.getKey(), ByteString.EMPTY, Use.WRITE);
-        if (put.getLease() != 0) {
+        if (put.getLease() != 0 && checkedLeases.add(put.getLease())) {
             checkKeysOf(who, put.getLease(), Use.WRITE);
         }
         if (put.getPrevKv()) {
@@ -68,20 +71,24 @@ record PermissionChecks(AuthData authData, LongFunction<Collection<ByteString>> 
     }
 
     void check(RequestHeader who, TxnRequest txn) {
+        check(who, txn, new HashSet<>());
+    }
+
+    private void check(RequestHeader who, TxnRequest txn, Set<Long> checkedLeases) {
         for (Compare compare : txn.getCompareList()) {
             checkRange(who, compare.getKey(), compare.getRangeEnd(), Use.READ);
         }
-        check(who, txn.getSuccessList());
-        check(who, txn.getFailureList());
+        check(who, txn.getSuccessList(), checkedLeases);
+        check(who, txn.getFailureList(), checkedLeases);
     }
 
-    private void check(RequestHeader who, List<RequestOp> operations) {
+    private void check(RequestHeader who, List<RequestOp> operations, Set<Long> checkedLeases) {
         for (RequestOp operation : operations) {
             switch (operation.getRequestCase()) {
                 case REQUEST_RANGE -> check(who, operation.getRequestRange());
-                case REQUEST_PUT -> check(who, operation.getRequestPut());
+                case REQUEST_PUT -> check(who, operation.getRequestPut(), checkedLeases);
                 case REQUEST_DELETE_RANGE -> check(who, operation.getRequestDeleteRange());
-                case REQUEST_TXN -> check(who, operation.getRequestTxn());
+                case REQUEST_TXN -> check(who, operation.getRequestTxn(), checkedLeases);
                 case REQUEST_NOT_SET -> {
                     // Refused elsewhere, as an invalid request.
                 }
@@ -91,10 +98,12 @@ record PermissionChecks(AuthData authData, LongFunction<Collection<ByteString>> 
 
     /** Revoking a lease deletes its keys, and renewing it keeps them, so the caller needs permissions for the keys. An administrator may do both. */
     void checkKeysOf(RequestHeader who, long lease, Use use) {
-        if (isAdmin(who)) {
+        Optional<ByteString> prefix = isAdmin(who) ? Optional.empty() : ports.flatMap(machines -> machines.leases().prefixOf(lease));
+        // Each put with a lease comes here. If one permission covers the prefix, the cost does not grow with the keys of the lease.
+        if (prefix.isEmpty() || intervals(user(who), use).coversPrefix(prefix.get())) {
             return;
         }
-        for (ByteString key : keysOf.apply(lease)) {
+        for (ByteString key : ports.orElseThrow().leases().keysOf(lease)) {
             checkRange(who, key, ByteString.EMPTY, use);
         }
     }
@@ -135,17 +144,17 @@ record PermissionChecks(AuthData authData, LongFunction<Collection<ByteString>> 
     /** Key and end are as in requests. */
     void checkRange(RequestHeader who, ByteString key, ByteString rangeEnd, Use use) {
         User user = user(who);
-        if (user.getRolesList().contains(AuthState.ROOT)) {
-            return;
+        if (!user.getRolesList().contains(AuthState.ROOT) && !intervals(user, use).covers(key, rangeEnd, order)) {
+            throw Refusals.PERMISSION_DENIED.asException();
         }
+    }
+
+    private KeyIntervals intervals(User user, Use use) {
         RangePermissions rangePermissions = authData.access(user);
-        KeyIntervals keyIntervals = switch (use) {
+        return switch (use) {
             case READ -> rangePermissions.read();
             case WRITE -> rangePermissions.write();
         };
-        if (!keyIntervals.covers(key, rangeEnd, order)) {
-            throw Refusals.PERMISSION_DENIED.asException();
-        }
     }
 
     /** Refuses a header whose user was checked against older permissions. */

@@ -69,7 +69,7 @@ record TxnPermissions(AuthData authData, Ports ports) {
     }
 
     PermissionChecks checks(Order order) {
-        return new PermissionChecks(authData, lease -> ports.leases().keysOf(lease), order);
+        return new PermissionChecks(authData, Optional.of(ports), order);
     }
 
     private static TxnRequest withoutRanges(TxnRequest txn) {

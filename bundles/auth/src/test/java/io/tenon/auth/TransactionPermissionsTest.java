@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
+import io.tenon.testkit.state.FakeLeases;
 import io.tenon.wire.authpb.Permission;
 import io.tenon.wire.etcdserverpb.AuthRoleAddRequest;
 import io.tenon.wire.etcdserverpb.AuthRoleGrantPermissionRequest;
@@ -72,6 +73,29 @@ class TransactionPermissionsTest {
         node.node.fakeLeases().grant(8);
         node.node.fakeLeases().attach(8, READABLE);
         assertOnlyFirstIsAllowed(put(WRITABLE, false, 7), put(WRITABLE, false, 8));
+    }
+
+    @Test
+    void keysOfALeaseAreListedOnlyBeyondOnePermission() {
+        node.applyAs("root", InternalRaftRequest.newBuilder().setAuthRoleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder().setName("r")
+                .setPerm(Permission.newBuilder().setPermType(Permission.Type.WRITE).setKey(key("/app/")).setRangeEnd(key("/app0")))));
+        FakeLeases leases = node.node.fakeLeases();
+        leases.grant(7);
+        leases.attach(7, key("/app/a"));
+        leases.attach(7, key("/app/b"));
+        TxnRequest puts = TxnRequest.newBuilder().addSuccess(put(key("/app/c"), false, 7)).addSuccess(put(key("/app/d"), false, 7)).build();
+        node.check(ofBob(puts).build());
+        assertEquals(0, leases.listings());
+        leases.attach(7, BOTH);
+        node.check(ofBob(puts).build());
+        assertEquals(1, leases.listings());
+        leases.attach(7, key("/apq"));
+        leases.detach(BOTH);
+        assertEquals(Refusals.PERMISSION_DENIED, node.refusal(ofBob(puts)));
+    }
+
+    private static ByteString key(String text) {
+        return ByteString.copyFromUtf8(text);
     }
 
     private void assertOnlyFirstIsAllowed(RequestOp.Builder allowed, RequestOp.Builder denied) {

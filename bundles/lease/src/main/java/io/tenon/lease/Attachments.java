@@ -2,6 +2,7 @@ package io.tenon.lease;
 
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 
 /**
@@ -14,7 +15,6 @@ final class Attachments {
     /** What {@link #leaseOf} returns for a key without a lease. */
     static final int NONE = -1;
     private static final int FIRST_CAPACITY = 16;
-    private static final int GOLDEN = 0x9E3779B9;
     /** A place in the four columns and in the index. */
     private static final int PLACE_BYTES = 24;
     /** The two objects of a key, without its bytes. */
@@ -28,6 +28,8 @@ final class Attachments {
     /** First attachment of each lease, by the lease's place; and how many it has. */
     private int[] first = {};
     private int[] counts = {};
+    /** For each lease with keys, the length of a prefix that all of them have. A detachment does not lengthen it. */
+    private int[] prefixLengths = {};
     private int firstFree;
     private int used;
     private int size;
@@ -61,11 +63,13 @@ final class Attachments {
     void moveLeases(IntUnaryOperator newPlace, int places) {
         int[] movedFirst = new int[places];
         int[] movedCounts = new int[places];
+        int[] movedLengths = new int[places];
         for (int from = 0; from < first.length; from++) {
             if (counts[from] > 0) {
                 int to = newPlace.applyAsInt(from);
                 movedFirst[to] = first[from];
                 movedCounts[to] = counts[from];
+                movedLengths[to] = prefixLengths[from];
                 for (int at = first[from]; at != 0; at = next[at - 1]) {
                     lease[at - 1] = to;
                 }
@@ -73,6 +77,7 @@ final class Attachments {
         }
         first = movedFirst;
         counts = movedCounts;
+        prefixLengths = movedLengths;
     }
 
     int size() {
@@ -96,6 +101,7 @@ final class Attachments {
         if (index[at] != 0) {
             throw new IllegalStateException("key is attached already");
         }
+        prefixLengths[leasePlace] = counts[leasePlace] == 0 ? key.size() : commonLength(key, keys[first[leasePlace] - 1], prefixLengths[leasePlace]);
         int place = firstFree == 0 ? used++ : firstFree - 1;
         if (firstFree != 0) {
             firstFree = next[place];
@@ -138,15 +144,41 @@ final class Attachments {
         keyBytes -= key.size();
     }
 
+    private static int commonLength(ByteString one, ByteString other, int maxLength) {
+        int length = 0;
+        while (length < Math.min(maxLength, one.size()) && one.byteAt(length) == other.byteAt(length)) {
+            length++;
+        }
+        return length;
+    }
+
+    /** As {@link io.tenon.spi.state.LeasePort#prefixOf}. */
+    Optional<ByteString> prefixOf(int leasePlace) {
+        return count(leasePlace) == 0 ? Optional.empty() : Optional.of(keys[first[leasePlace] - 1].substring(0, prefixLengths[leasePlace]));
+    }
+
     /** The keys of a lease in byte order. */
     ByteString[] keysOf(int leasePlace) {
+        ByteString[] found = unsortedKeysOf(leasePlace);
+        Arrays.sort(found, ByteString.unsignedLexicographicalComparator());
+        return found;
+    }
+
+    long keyBytesOf(int leasePlace) {
+        long bytes = 0;
+        for (int at = count(leasePlace) == 0 ? 0 : first[leasePlace]; at != 0; at = next[at - 1]) {
+            bytes += keys[at - 1].size();
+        }
+        return bytes;
+    }
+
+    ByteString[] unsortedKeysOf(int leasePlace) {
         ByteString[] found = new ByteString[count(leasePlace)];
         int at = found.length == 0 ? 0 : first[leasePlace];
         for (int i = 0; i < found.length; i++) {
             found[i] = keys[at - 1];
             at = next[at - 1];
         }
-        Arrays.sort(found, ByteString.unsignedLexicographicalComparator());
         return found;
     }
 
@@ -155,6 +187,7 @@ final class Attachments {
             int capacity = Math.max(FIRST_CAPACITY, Math.max(leasePlace + 1, 2 * first.length));
             first = Arrays.copyOf(first, capacity);
             counts = Arrays.copyOf(counts, capacity);
+            prefixLengths = Arrays.copyOf(prefixLengths, capacity);
         }
         if (size == keys.length) {
             grow(Math.max(FIRST_CAPACITY, 2 * keys.length));
@@ -199,6 +232,6 @@ final class Attachments {
     }
 
     private static int home(ByteString key, int mask) {
-        return key.hashCode() * GOLDEN >>> 7 & mask;
+        return SeededHash.of(key) & mask;
     }
 }

@@ -4,7 +4,6 @@ import io.tenon.api.CallContext;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.lease.Leases;
-import io.tenon.api.loop.WorkerPool;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.lease.LeaseForwarder.ForwardedCall;
 import io.tenon.spi.state.Ports;
@@ -18,13 +17,11 @@ import io.tenon.wire.etcdserverpb.LeaseKeepAliveResponse;
 import io.tenon.wire.etcdserverpb.LeaseLeasesResponse;
 import io.tenon.wire.etcdserverpb.LeaseRevokeRequest;
 import io.tenon.wire.etcdserverpb.LeaseRevokeResponse;
-import io.tenon.wire.etcdserverpb.LeaseStatus;
 import io.tenon.wire.etcdserverpb.LeaseTimeToLiveRequest;
 import io.tenon.wire.etcdserverpb.LeaseTimeToLiveResponse;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -72,7 +69,7 @@ abstract class LeaseCalls implements Leases {
      * @param waitNanos  how long a call may wait for a revocation, or for a leader
      * @param leaseForwarder forwards calls that only the leader can answer
      */
-    record Services(Proposals proposals, WorkerPool workers, Leases slot, LongSupplier nanoClock, long waitNanos,
+    record Services(Proposals proposals, LeaseLists lists, Leases slot, LongSupplier nanoClock, long waitNanos,
                     LeaseForwarder leaseForwarder) {
     }
 
@@ -269,14 +266,45 @@ abstract class LeaseCalls implements Leases {
         if (place == LeaseTable.NONE && (lessor.leads() || call.origin == Origin.PEER)) {
             ifStillUnknown(request.getID(), call, () -> timeToLive(call), () -> response.setTTL(-1).build());
         } else if (!lessor.leads()) {
-            askLeader(call, here -> new ForwardedCall.TimeToLive(request, now, call.reply, here), () -> timeToLive(call));
+            // Each member has the keys. A list from the leader would arrive before its memory is reserved.
+            Reply<LeaseTimeToLiveResponse> reply = !request.getKeys() ? call.reply : call.reply.step(left -> addOwnKeys(left, call));
+            askLeader(call, here -> new ForwardedCall.TimeToLive(request.toBuilder().clearKeys().build(), now, reply, here), () -> timeToLive(call));
         } else {
             response.setTTL((lessor.table().expiryNanos(place) - expiryTimeNanos()) / LeaseSettings.SECOND_NANOS);
             response.setGrantedTTL(lessor.table().ttlSeconds(place));
             if (request.getKeys()) {
-                response.addAllKeys(lessor.keysOf(place));
+                addKeys(response.build(), call, call.reply);
+            } else {
+                call.reply.accept(response.build());
             }
-            call.reply.accept(response.build());
+        }
+    }
+
+    /** Waits until this member has all keys that the leader had. Called on any thread. */
+    private void addOwnKeys(LeaseTimeToLiveResponse left, Call<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse> call) {
+        if (left.getGrantedTTL() == 0) {
+            call.reply.accept(left);
+        } else {
+            services.proposals.awaitLinearizable(call.reply.step(_ -> addKeys(left, call, call.reply)));
+        }
+    }
+
+    /** @param reply that of the call, or one that holds the memory for the list */
+    private void addKeys(LeaseTimeToLiveResponse left, Call<LeaseTimeToLiveRequest, ?> call, Reply<LeaseTimeToLiveResponse> reply) {
+        if (retired) {
+            services.slot.timeToLive(call.request, call.context, reply);
+            return;
+        }
+        int place = lessor.table().find(left.getID());
+        if (place == LeaseTable.NONE) {
+            reply.accept(left.toBuilder().setTTL(-1).clearGrantedTTL().build());
+            return;
+        }
+        // The answer for a peer is encoded in the heap.
+        long encodedBytes = call.origin == Origin.PEER ? lessor.attachments().keyBytesOf(place) : 0;
+        long bytes = (long) LeaseLists.KEY_BYTES * lessor.attachments().count(place) + encodedBytes;
+        if (services.lists.reserve(bytes, reply, reserved -> onApplyLoop(() -> addKeys(left, call, reserved), reserved))) {
+            services.lists.answer(left.toBuilder(), lessor.attachments().unsortedKeysOf(place), reply);
         }
     }
 
@@ -347,24 +375,14 @@ abstract class LeaseCalls implements Leases {
             waitForState(() -> list(context, reply), reply);
             return;
         }
-        List<Ending> endings = new ArrayList<>(lessor.table().size());
-        long nowNanos = expiryTimeNanos();
-        lessor.forEach(place -> endings.add(new Ending(lessor.table().id(place),
-                lessor.leads() ? lessor.table().expiryNanos(place) - nowNanos : 0)));
-        ResponseHeader now = header();
-        if (!services.workers.execute(() -> reply.accept(leases(endings, now)))) {
-            reply.refuse(Refusals.TOO_MANY_REQUESTS);
+        if (!services.lists.reserve((long) LeaseLists.LEASE_BYTES * lessor.table().size(), reply, reserved -> leases(context, reserved))) {
+            return;
         }
-    }
-
-    private record Ending(long id, long inNanos) {
-    }
-
-    private static LeaseLeasesResponse leases(List<Ending> endings, ResponseHeader header) {
-        endings.sort(Comparator.comparingLong(Ending::inNanos).thenComparingLong(Ending::id));
-        LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder().setHeader(header);
-        endings.forEach(ending -> response.addLeases(LeaseStatus.newBuilder().setID(ending.id)));
-        return response.build();
+        List<LeaseLists.Ending> endings = new ArrayList<>(lessor.table().size());
+        long nowNanos = expiryTimeNanos();
+        lessor.forEach(place -> endings.add(new LeaseLists.Ending(lessor.table().id(place),
+                lessor.leads() ? lessor.table().expiryNanos(place) - nowNanos : 0)));
+        services.lists.answer(header(), endings, reply);
     }
 
     private void onApplyLoop(Runnable work, Reply<?> reply) {

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
+import io.tenon.api.answer.AnswerMemory;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.lease.Leases;
@@ -44,11 +45,12 @@ import io.tenon.wire.etcdserverpb.LeaseRevokeResponse;
 import io.tenon.wire.etcdserverpb.RequestHeader;
 import io.tenon.wire.leasepb.Lease;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -73,16 +75,18 @@ public final class LeaseMachine extends LeaseCalls implements StateMachine, Expi
     private long tickedNanos;
 
     /** With the real clock. */
-    public LeaseMachine(Proposals proposals, WorkerPool workers, Leases slot, LoopHost host, PeerCalls peers, PeerBook peerBook, NodeConfig config) {
-        this(proposals, workers, slot, host, peers, peerBook, config, Optional.empty());
+    public LeaseMachine(Proposals proposals, WorkerPool workers, AnswerMemory answers, Leases slot, LoopHost host, PeerCalls peers, PeerBook peerBook,
+                        NodeConfig config) {
+        this(proposals, workers, answers, slot, host, peers, peerBook, config, Optional.empty());
     }
 
     @Activate
     public LeaseMachine(@Reference(target = Slot.TARGET) Proposals proposals, @Reference(target = Slot.TARGET) WorkerPool workers,
-                        @Reference(target = Slot.TARGET) Leases slot, @Reference(target = Slot.TARGET) LoopHost host,
+                        @Reference(target = Slot.TARGET) AnswerMemory answers, @Reference(target = Slot.TARGET) Leases slot,
+                        @Reference(target = Slot.TARGET) LoopHost host,
                         @Reference(target = Slot.TARGET) PeerCalls peers, @Reference(target = Slot.TARGET) PeerBook peerBook,
                         @Reference NodeConfig config, @Reference Optional<ExpiryClock> clock) {
-        this(new LeaseCalls.Services(proposals, workers, slot, host::nowNanos, config.timing().requestTimeout().toNanos(),
+        this(new LeaseCalls.Services(proposals, new LeaseLists(workers, answers.lists()), slot, host::nowNanos, config.timing().requestTimeout().toNanos(),
                 new LeaseForwarder(new LeaseForwarder.Services(peers, peerBook, proposals, host::nowNanos))),
                 LeaseSettings.of(config, clock.orElse(ExpiryClock.REAL)));
         LoopHandle handle = host.attach(LoopRole.WATCH, "lease-forwarding", services.leaseForwarder());
@@ -310,12 +314,18 @@ public final class LeaseMachine extends LeaseCalls implements StateMachine, Expi
     @Override
     public List<ByteString> keysOf(long leaseId) {
         int place = lessor.table().find(leaseId);
-        return place == LeaseTable.NONE ? List.of() : lessor.keysOf(place);
+        return place == LeaseTable.NONE ? List.of() : Arrays.asList(lessor.attachments().unsortedKeysOf(place));
     }
 
     @Override
-    public void forEachAttached(Consumer<ByteString> visitor) {
-        lessor.forEach(place -> lessor.keysOf(place).forEach(visitor));
+    public Optional<ByteString> prefixOf(long leaseId) {
+        int place = lessor.table().find(leaseId);
+        return place == LeaseTable.NONE ? Optional.empty() : lessor.attachments().prefixOf(place);
+    }
+
+    @Override
+    public void forEach(LongConsumer visitor) {
+        lessor.forEach(place -> visitor.accept(lessor.table().id(place)));
     }
 
     @Override

@@ -12,9 +12,8 @@ final class LeaseTable {
     /** What {@link #find} returns for an id that no lease has. */
     static final int NONE = -1;
     private static final int FIRST_CAPACITY = 16;
-    private static final long GOLDEN = 0x9E3779B97F4A7C15L;
     /** A place here, in the leader's queue of expiries and times of checkpoints, and in the attachments. */
-    private static final int PLACE_BYTES = 76;
+    private static final int PLACE_BYTES = 80;
     /** A lease counts for a doubled table, and for the longest old column while it is copied. */
     private static final int LEASE_BYTES = 2 * PLACE_BYTES + Long.BYTES;
     /** A smaller table does not shrink. */
@@ -196,6 +195,6 @@ final class LeaseTable {
     }
 
     private static int home(long id, int mask) {
-        return (int) (id * GOLDEN >>> 32) & mask;
+        return SeededHash.of(id) & mask;
     }
 }

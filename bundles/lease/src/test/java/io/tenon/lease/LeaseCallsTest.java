@@ -25,6 +25,8 @@ import io.tenon.wire.etcdserverpb.LeaseTimeToLiveResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Leases as clients see them. */
@@ -165,8 +167,27 @@ class LeaseCallsTest {
         assertEquals(Refusals.TOO_MANY_REQUESTS, node.keepAlive(7).refusal());
         assertEquals(Refusals.TOO_MANY_REQUESTS, node.leases().refusal());
         node.proposals.full = false;
+        LongStream.rangeClosed(1, 1_000).forEach(id -> node.grant(id, 10));
         node.workers.full(true);
         assertEquals(Refusals.TOO_MANY_REQUESTS, node.leases().refusal());
+        assertEquals(0, node.lists.takenBytes());
+    }
+
+    @Test
+    void longListsWaitForTheirMemory() {
+        LongStream.rangeClosed(1, 1_000).forEach(id -> node.grant(id, 10));
+        List<String> keys = IntStream.range(1_000, 2_000).mapToObj(number -> "k" + number).toList();
+        keys.forEach(key -> node.put(key, 7));
+        node.lists.pause();
+        RecordedReply<LeaseLeasesResponse> leases = node.leases();
+        RecordedReply<LeaseTimeToLiveResponse> lease = node.timeToLive(7);
+        assertFalse(leases.done() || lease.done());
+        node.lists.resume();
+        assertEquals(1_000 * (LeaseLists.LEASE_BYTES + LeaseLists.KEY_BYTES), node.lists.takenBytes());
+        node.workers.runAll();
+        assertEquals(1_000, leases.answer().getLeasesCount());
+        assertEquals(keys, lease.answer().getKeysList().stream().map(ByteString::toStringUtf8).toList());
+        assertEquals(0, node.lists.takenBytes());
     }
 
     @Test

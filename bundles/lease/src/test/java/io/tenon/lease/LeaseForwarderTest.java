@@ -51,12 +51,16 @@ class LeaseForwarderTest {
     }
 
     @Test
-    void timeToLiveIsForwardedWithItsOptions() {
+    void timeToLiveHasTheLeadersTimeAndTheCurrentOwnKeys() {
         RecordedReply<LeaseTimeToLiveResponse> reply = node.timeToLive(7);
         node.forward();
         ManualPeers.SentCall sentCall = node.peers.asked.remove();
-        assertEquals(PeerRequest.post("/leases/internal", "application/protobuf", bytes("0a0408071001")), sentCall.request());
-        sentCall.reply().accept(PeerAnswer.of(200, "application/protobuf", bytes("0a0c0a0010071803200a2a026c6b")));
+        assertEquals(PeerRequest.post("/leases/internal", "application/protobuf", bytes("0a020807")), sentCall.request());
+        node.proposals.holdReads = true;
+        sentCall.reply().accept(PeerAnswer.of(200, "application/protobuf", bytes("0a080a0010071803200a")));
+        assertFalse(reply.done());
+        node.put("lk", 7);
+        node.proposals.release();
         assertEquals(3, reply.answer().getTTL());
         assertEquals(10, reply.answer().getGrantedTTL());
         assertEquals("lk", reply.answer().getKeys(0).toStringUtf8());

@@ -16,6 +16,7 @@ import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerBook;
 import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerRequest;
+import io.tenon.testkit.state.FakeAnswerMemory;
 import io.tenon.testkit.state.HeldProposals;
 import io.tenon.testkit.state.ManualWorkerPool;
 import io.tenon.testkit.state.MemoryTables;
@@ -59,6 +60,7 @@ final class LeaseNode {
     /** Time that has passed, and that the loop was not told of yet. */
     long unnoticedNanos;
     private final AtomicReference<StateNode> clock = new AtomicReference<>();
+    final FakeAnswerMemory lists = new FakeAnswerMemory(1 << 20);
     /** Where calls go that come after the hand-over. */
     final AtomicReference<Leases> slot = new AtomicReference<>();
 
@@ -72,7 +74,7 @@ final class LeaseNode {
         this.keyspace = keyspace;
         Leases forwarding = (Leases) Proxy.newProxyInstance(Leases.class.getClassLoader(), new Class<?>[] {Leases.class},
                 (self, method, arguments) -> method.invoke(slot.get(), arguments));
-        LeaseCalls.Services services = new LeaseCalls.Services(proposals, workers, forwarding,
+        LeaseCalls.Services services = new LeaseCalls.Services(proposals, new LeaseLists(workers, lists), forwarding,
                 () -> clock.get().nowNanos() + unnoticedNanos, Duration.ofSeconds(7).toNanos(), new LeaseForwarder(
                 new LeaseForwarder.Services(peers, peers, proposals, () -> clock.get().nowNanos())));
         leaseForwarder = services.leaseForwarder();

@@ -13,8 +13,12 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The columns of leases, keys and deadlines against maps of the JDK. */
@@ -134,6 +138,28 @@ class LeaseTableTest {
         assertThrows(IllegalStateException.class, () -> model.forEach((key, lease) -> attachments.attach(lease, key)));
     }
 
+    @Test
+    void prefixOfALeaseShrinksUntilItHasNoKeys() {
+        Attachments attachments = new Attachments();
+        Stream.of("/app/one", "/app/other", "/app/two").forEach(key -> attachments.attach(3, ByteString.copyFromUtf8(key)));
+        attachments.moveLeases(_ -> 1, 2);
+        attachments.detach(ByteString.copyFromUtf8("/app/two"));
+        assertEquals("/app/", attachments.prefixOf(1).orElseThrow().toStringUtf8());
+        Stream.of("/app/one", "/app/other").forEach(key -> attachments.detach(ByteString.copyFromUtf8(key)));
+        attachments.attach(1, ByteString.copyFromUtf8("new"));
+        assertEquals("new", attachments.prefixOf(1).orElseThrow().toStringUtf8());
+    }
+
+    /** All these keys have one {@code hashCode}, and these ids differ only in their highest bits. */
+    @Test
+    void chosenKeysAndIdsSpreadOverATable() {
+        int count = 1 << 12;
+        Stream<ByteString> keys = IntStream.range(0, count)
+                .mapToObj(bits -> ByteString.copyFromUtf8(Integer.toBinaryString(count | bits).replace("0", "Aa").replace("1", "BB")));
+        assertTrue(keys.map(key -> SeededHash.of(key) & count - 1).distinct().count() > count / 2);
+        assertTrue(LongStream.range(0, count).map(bits -> SeededHash.of(bits << 51) & count - 1).distinct().count() > count / 2);
+    }
+
     private static void checkLeases(Attachments attachments, Map<ByteString, Integer> model) {
         for (int lease = 0; lease < 50; lease++) {
             int wanted = lease;
@@ -141,6 +167,9 @@ class LeaseTableTest {
                     .toArray(ByteString[]::new);
             assertArrayEquals(keys, attachments.keysOf(lease));
             assertEquals(keys.length, attachments.count(lease));
+            Optional<ByteString> prefix = attachments.prefixOf(lease);
+            assertEquals(keys.length > 0, prefix.isPresent());
+            assertTrue(Stream.of(keys).allMatch(key -> key.startsWith(prefix.orElseThrow())));
         }
     }
 

@@ -10,7 +10,7 @@ import io.tenon.spi.storage.RowVisitor;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The answer of {@code Maintenance.HashKV} for a store that no node has open.
@@ -75,7 +75,12 @@ public record StoredHash(int hash, long revision, long compactRevision) {
         }
 
         @Override
-        public void forEachAttached(Consumer<ByteString> visitor) {
+        public Optional<ByteString> prefixOf(long leaseId) {
+            return Optional.empty();
+        }
+
+        @Override
+        public void forEach(LongConsumer visitor) {
             // There are none.
         }
 

@@ -23,6 +23,8 @@ import io.tenon.api.kv.RangePages;
 import io.tenon.api.kv.RangeResult;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.grpc.call.CallOrigin;
+import io.tenon.wire.etcdserverpb.LeaseLeasesResponse;
+import io.tenon.wire.etcdserverpb.LeaseTimeToLiveResponse;
 import io.tenon.wire.etcdserverpb.TxnResponse;
 import java.io.InputStream;
 import java.util.Objects;
@@ -39,6 +41,8 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
 
     /** How often a read is retried because permissions change. */
     private static final int MOST_ATTEMPTS = 100;
+    /** The object of one lease in a list, which is larger than its encoding. */
+    private static final int LEASE_STATUS_BYTES = 40;
 
     private final UnaryMethod<Q, A> method;
     private final CallServices calls;
@@ -297,6 +301,10 @@ final class UnaryCall<Q extends MessageLite, A> extends ServerCall.Listener<Inpu
             }
         } else if (answer instanceof TxnResponse txn) {
             bytes = txn.getSerializedSize();
+        } else if (answer instanceof LeaseTimeToLiveResponse lease) {
+            bytes = lease.getSerializedSize();
+        } else if (answer instanceof LeaseLeasesResponse leases) {
+            bytes = LEASE_STATUS_BYTES * leases.getLeasesCount();
         }
         return bytes;
     }

@@ -54,7 +54,7 @@ public record StateMachineFactory(NodeConfig config, ProposalService proposals, 
 
     /** @param calls to the leader, which alone answers from its leases */
     public LeaseMachine leases(PeerCalls calls, PeerBook book) {
-        return new LeaseMachine(proposals, workers, slot(Leases.class), host, calls, book, config);
+        return new LeaseMachine(proposals, workers, AnswerBudget.ofHeap(), slot(Leases.class), host, calls, book, config);
     }
 
     public AuthMachine auth() {

@@ -101,7 +101,7 @@ final class OfflineMember implements NodeControl, AutoCloseable {
         };
         return List.of(new ClusterMachine(proposals, config, new ClusterServices(proposals, noPeers, _ -> OptionalLong.empty(), this, VersionRestart.IMPOSSIBLE)),
                 new V2StoreMachine(proposals, V2Support.EVERYWHERE, (V2Tree) slots.get(V2Tree.class), () -> 0),
-                new LeaseMachine(proposals, workers, (Leases) slots.get(Leases.class), threads, noPeers, peers, config),
+                new LeaseMachine(proposals, workers, AnswerBudget.ofHeap(), (Leases) slots.get(Leases.class), threads, noPeers, peers, config),
                 new AuthMachine(new AuthMachine.Services(proposals, (Gate) slots.get(Gate.class), (Auth) slots.get(Auth.class), threads::nowNanos,
                         threads::runBlocking), config),
                 new Mvcc(proposals, workers, AnswerBudget.ofHeap(), (KeyValues) slots.get(KeyValues.class), this, config));
