@@ -29,6 +29,8 @@ final class CatchUp {
     private final Map<Source, UnsyncedQueue> queues = new EnumMap<>(Source.class);
     /** The sources that workers read; the one that has waited longest is first. */
     private final List<Source> workerTurns = new ArrayList<>(List.of(Source.HISTORY, Source.RETAINED, Source.LOG_AND_VALUES, Source.STORED));
+    /** The streams that are not blocked, and have parked watchers. */
+    private final Set<ClientStream> resumed = new LinkedHashSet<>();
     private int passesOnWorkers;
     private int lateWatchers;
 
@@ -68,6 +70,7 @@ final class CatchUp {
     /** Removes a watcher that is late or in a pass. */
     void remove(Watcher watcher) {
         queues.values().forEach(queue -> queue.remove(watcher));
+        watcher.stream().parked().remove(watcher);
         if (watcher.stream().late().remove(watcher)) {
             lateWatchers--;
             replies.counts().caughtUp();
@@ -81,16 +84,30 @@ final class CatchUp {
 
     /** The client reads again. */
     void unblocked(ClientStream stream) {
-        for (Watcher watcher : stream.late()) {
-            if (watcher.place() == Place.LATE) {
-                queues.values().forEach(queue -> queue.remove(watcher));
-                enqueue(watcher);
+        resumed.add(stream);
+    }
+
+    /** A stream may block again after one response, and the work for its other watchers is then lost. So only one pass of them is under way at a time. */
+    private void unpark() {
+        resumed.removeIf(stream -> {
+            while (!stream.blocked() && !stream.parked().isEmpty() && stream.late().size() - stream.parked().size() < WatchLimits.MOST_PASS_WATCHERS) {
+                Watcher watcher = stream.parked().removeFirst();
+                queues.get(source(watcher)).add(watcher);
             }
+            return stream.blocked() || stream.parked().isEmpty();
+        });
+    }
+
+    private void park(Watcher watcher) {
+        watcher.stream().parked().add(watcher);
+        if (!watcher.stream().blocked()) {
+            resumed.add(watcher.stream());
         }
     }
 
     /** Reads one piece on the loop and starts pieces on workers. Returns how many. */
     int step() {
+        unpark();
         if (isEmpty()) {
             return 0;
         }
@@ -106,7 +123,9 @@ final class CatchUp {
     }
 
     private void enqueue(Watcher watcher) {
-        if (mayBeServed(watcher)) {
+        if ((watcher.stream().blocked() || !watcher.stream().parked().isEmpty()) && needsClient(watcher)) {
+            park(watcher);
+        } else {
             queues.get(source(watcher)).add(watcher);
         }
     }
@@ -115,8 +134,8 @@ final class CatchUp {
      * A watcher between the outer keys of a large revision may have no event in it. It learns that without its client, so that it does not depend on the rows
      * while the stream is blocked.
      */
-    private boolean mayBeServed(Watcher watcher) {
-        return !watcher.stream().blocked() || source(watcher) == Source.RETAINED && past.log().find(watcher.cursor()).isPresent();
+    private boolean needsClient(Watcher watcher) {
+        return source(watcher) != Source.RETAINED || past.log().find(watcher.cursor()).isEmpty();
     }
 
     /** A watcher that starts in the past is checked against the compact revision first, so its first piece is read from history. */
@@ -185,8 +204,10 @@ final class CatchUp {
         while (group.isEmpty() && !queue.isEmpty()) {
             for (Watcher watcher : queue.take()) {
                 if (source(watcher) != source) {
-                    enqueue(watcher);
-                } else if (mayBeServed(watcher)) {
+                    queues.get(source(watcher)).add(watcher);
+                } else if (watcher.stream().blocked() && needsClient(watcher)) {
+                    park(watcher);
+                } else {
                     watcher.place(Place.IN_PASS);
                     group.add(watcher);
                 }
@@ -229,6 +250,8 @@ final class CatchUp {
         if (wasStored && watcher.stream().readsStore()) {
             if (replies.offer(watcher, header, watcher.stored().get())) {
                 advance(watcher, Optional.empty(), watcher.cursor() + 1);
+            } else {
+                park(watcher);
             }
             return;
         }
@@ -239,6 +262,8 @@ final class CatchUp {
                 replies.counts().tooLarge();
             }
             advance(watcher, found.stored(), found.nextRevision());
+        } else {
+            park(watcher);
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /**
@@ -25,6 +26,8 @@ final class ClientStream {
     private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
     /** Watchers that are late or in a pass, those first that wait longest. */
     private final Set<Watcher> late = new LinkedHashSet<>();
+    /** The late watchers that wait for the client or for their turn, and are in no queue of passes. */
+    private final SequencedSet<Watcher> parked = new LinkedHashSet<>();
     private final Queue<WatchReply> pending = new ArrayDeque<>(2);
     private long nextId;
     /** For each progress request that is not answered yet, the revision that was current when it came. */
@@ -61,6 +64,10 @@ final class ClientStream {
 
     void remove(Watcher watcher) {
         watchers.remove(watcher.spec().id());
+    }
+
+    SequencedSet<Watcher> parked() {
+        return parked;
     }
 
     Set<Watcher> late() {

@@ -25,7 +25,7 @@ class SyncedWatchers {
     /** Watchers of revisions to come: a watcher with cursor c joins when {@code delivered == c - 1}. */
     private final TreeMap<Long, List<Watcher>> waiting = new TreeMap<>();
     private final List<Watcher> touched = new ArrayList<>();
-    /** Collected for {@link #touched}, besides the first event of each. */
+    /** Collected for {@link #touched} besides the first event of each, or filtered out, which takes time too. */
     private int furtherEvents;
     private long delivered;
 
@@ -42,9 +42,7 @@ class SyncedWatchers {
     }
 
     final boolean watches(ByteString key) {
-        boolean[] found = new boolean[1];
-        index.match(key, watcher -> found[0] = true);
-        return found[0];
+        return index.hasMatch(key);
     }
 
     final EventLog log() {
@@ -133,7 +131,7 @@ class SyncedWatchers {
         return 1 + sent;
     }
 
-    /** False, with nothing collected, if many watchers have so many events that their lists would take too much memory. */
+    /** False, with nothing collected, if many watchers have so many events that their lists would take too much memory or time. */
     private boolean collect(LoggedRevision revision) {
         furtherEvents = 0;
         for (int i = 0; i < revision.changeCount(); i++) {
@@ -149,10 +147,7 @@ class SyncedWatchers {
     }
 
     private void collect(Watcher watcher, EncodedChange change) {
-        if (!watcher.wants(change.change().type())) {
-            return;
-        }
-        if (watcher.collect(events(change))) {
+        if (watcher.wants(change.change().type()) && watcher.collect(events(change))) {
             touched.add(watcher);
         } else {
             furtherEvents++;

@@ -97,7 +97,8 @@ final class WatchShard implements Loop {
     }
 
     private static int bytes(StreamRequest request) {
-        return request instanceof StreamRequest.Create create ? create.request().getKey().size() + create.request().getRangeEnd().size() : 0;
+        return request instanceof StreamRequest.Create create
+                ? create.request().getKey().size() + create.request().getRangeEnd().size() + Integer.BYTES * create.request().getFiltersCount() : 0;
     }
 
     private void take(StreamRequest request) {

@@ -10,13 +10,13 @@ import java.util.function.Consumer;
 /** Finds the watchers of a key: those of exactly this key by one hash lookup, then those of ranges. One thread. */
 final class WatcherIndex<T extends WatcherIndex.Entry> {
     /** Linked, so that walking over all is in an order that histories decide, not hashes. */
-    private final Map<ByteString, Bag<T>> single = new LinkedHashMap<>();
+    private final Map<OrderedKey, Bag<T>> single = new LinkedHashMap<>();
     private final IntervalTree<T> ranges = new IntervalTree<>();
     private int count;
 
     void add(T entry) {
         if (entry.range().single()) {
-            single.computeIfAbsent(entry.range().from(), key -> new Bag<>()).add(entry);
+            single.computeIfAbsent(new OrderedKey(entry.range().from()), key -> new Bag<>()).add(entry);
         } else {
             ranges.add(entry);
         }
@@ -25,13 +25,13 @@ final class WatcherIndex<T extends WatcherIndex.Entry> {
 
     void remove(T entry) {
         if (entry.range().single()) {
-            Bag<T> bag = single.get(entry.range().from());
+            Bag<T> bag = single.get(new OrderedKey(entry.range().from()));
             if (bag == null) {
                 throw new IllegalStateException("no watcher of " + entry.range());
             }
             bag.remove(entry);
             if (bag.isEmpty()) {
-                single.remove(entry.range().from());
+                single.remove(new OrderedKey(entry.range().from()));
             }
         } else {
             ranges.remove(entry);
@@ -41,7 +41,7 @@ final class WatcherIndex<T extends WatcherIndex.Entry> {
 
     void match(ByteString key, Consumer<? super T> found) {
         if (!single.isEmpty()) {
-            Bag<T> bag = single.get(key);
+            Bag<T> bag = single.get(new OrderedKey(key));
             if (bag != null) {
                 bag.forEach(found);
             }
@@ -49,6 +49,11 @@ final class WatcherIndex<T extends WatcherIndex.Entry> {
         if (!ranges.isEmpty()) {
             ranges.match(key.toByteArray(), found);
         }
+    }
+
+    /** True if {@link #match} would find an entry. It does not visit them all. */
+    boolean hasMatch(ByteString key) {
+        return (!single.isEmpty() && single.containsKey(new OrderedKey(key))) || (!ranges.isEmpty() && ranges.hasMatch(key.toByteArray()));
     }
 
     void forEach(Consumer<? super T> consumer) {
@@ -62,6 +67,14 @@ final class WatcherIndex<T extends WatcherIndex.Entry> {
 
     boolean isEmpty() {
         return count == 0;
+    }
+
+    /** Clients can choose keys that have one hash. A hash map finds such keys in logarithmic time only if it can compare them. */
+    private record OrderedKey(ByteString bytes) implements Comparable<OrderedKey> {
+        @Override
+        public int compareTo(OrderedKey other) {
+            return ByteString.unsignedLexicographicalComparator().compare(bytes, other.bytes);
+        }
     }
 
     /** An entry of a {@link WatcherIndex}, of at most one at a time. */
@@ -123,13 +136,13 @@ final class WatcherIndex<T extends WatcherIndex.Entry> {
 
     /**
      * Finds the ranges that contain a key. A search tree by (from, to) in which every node knows the furthest end below it, balanced by
-     * priorities (a treap; Seidel and Aragon 1996). Watchers of equal ranges share a node. The priorities come from a fixed seed, so equal
-     * histories build equal trees.
+     * priorities (a treap; Seidel and Aragon 1996). Watchers of equal ranges share a node. The priorities are random, so that no client can
+     * make the tree deep. The order of the results does not depend on them.
      */
     private static final class IntervalTree<T extends WatcherIndex.Entry> {
         /** An end beyond every key; known by identity. */
         private static final byte[] NO_END = new byte[0];
-        private final SplittableRandom priorities = new SplittableRandom(20_130_614);
+        private final SplittableRandom priorities = new SplittableRandom();
         private Node<T> root;
 
         private static final class Node<T extends WatcherIndex.Entry> {
@@ -191,6 +204,15 @@ final class WatcherIndex<T extends WatcherIndex.Entry> {
         /** Gives every entry whose range holds the key. */
         void match(byte[] key, Consumer<? super T> found) {
             match(root, key, found);
+        }
+
+        /** If a range in the left subtree ends after the key but none there holds it, all later ranges begin after the key too. */
+        boolean hasMatch(byte[] key) {
+            Node<T> node = root;
+            while (node != null && (Arrays.compareUnsigned(node.from, key) > 0 || !before(key, node.to))) {
+                node = node.left != null && before(key, node.left.furthest) ? node.left : node.right;
+            }
+            return node != null;
         }
 
         void forEach(Consumer<? super T> consumer) {

@@ -46,6 +46,7 @@ class WatcherIndexTest {
             index.match(key, entry -> assertTrue(found.add(entry), "found twice"));
             assertEquals(all.stream().filter(entry -> holds(entry.range(), key)).count(), found.size());
             assertTrue(found.stream().allMatch(entry -> holds(entry.range(), key)));
+            assertEquals(!found.isEmpty(), index.hasMatch(key));
             assertEquals(all.size(), index.count());
         }
         all.forEach(index::remove);
