@@ -95,6 +95,7 @@ public final class MvccHistory implements KeyHistory {
         if (from.revision() < deletedFrom()) {
             throw Refusals.COMPACTED.asException(); // perhaps while they were read
         }
+        mvcc.keepers().noteRead(from.revision());
         return page.orElseThrow(() -> new EngineCorruptException("a deleted key after revision " + from.revision() + " has lost the row of its value"));
     }
 

@@ -241,6 +241,19 @@ class HistoryKeepersTest {
     }
 
     @Test
+    void keeperThatReadsDeletedValuesGetsMoreTime() {
+        MvccNode node = node(new RecordingKeeper());
+        node.put("a", "1");
+        node.delete("a");
+        node.compact(CompactionRequest.newBuilder().setRevision(3).build()).answer();
+        for (int round = 0; round < 3; round++) {
+            tickFor(node, (int) HistoryKeepers.LONGEST_SAVING.toSeconds() - 2);
+            node.past.deleted(Place.of(3), 3);
+        }
+        assertEquals(0, node.past.deletedFrom());
+    }
+
+    @Test
     void keeperThatThrowsIsNotCalledAgain() {
         int[] calls = {0};
         MvccNode node = node(new HistoryKeeper() {
