@@ -54,7 +54,7 @@ record Tombstones(RevisionRow first, int count, long sizeBytes, Candidates candi
     }
 
     @Override
-    public boolean scan(RowVisitor visitor) {
+    public boolean scan(EarlierRows earlier, RowVisitor visitor) {
         IndexView view = index.get();
         int[] visited = {0};
         boolean[] isWanted = {true};

@@ -48,12 +48,15 @@ import java.util.Optional;
  * <p>Requests return their response, or a {@link PartialResponse} if it has many or large rows.
  *
  * <p>A range and the keys of a lease are deleted in runs, and no object stays for a deleted key: the kernel gets each run as {@link Tombstones} (ADR 100).
+ * Puts that keep their values may also write far more than their entry has, so the kernel gets all but the first ones as {@link KeptValue}.
  */
 final class WriteTxn {
     static final Refusal NO_REVISION_LEFT = Refusal.of(StatusCode.RESOURCE_EXHAUSTED, "etcdserver: mvcc: the last revision is reached");
     /** Limits of the keys in a run. */
     static final int MAX_RUN_KEYS = 1024;
     private static final int MAX_RUN_BYTES = 4 << 20;
+    /** Until the kept values of an entry reach this size, their rows are written like others, so that an ordinary entry reads each of them once. */
+    private static final int MAX_PLAIN_KEPT_BYTES = 64 << 10;
     private static final byte[] NO_KEY = {};
     private final ApplyContext context;
     private final Keyspace keyspace;
@@ -70,6 +73,7 @@ final class WriteTxn {
     private int operations;
     private int puts;
     private long putBytes;
+    private long keptBytes;
     private int deletions;
     private int deletedKeys;
     private byte[] lowestDeleted = NO_KEY;
@@ -218,21 +222,29 @@ final class WriteTxn {
     private ResponseRows putKey(PutRequest request) {
         byte[] key = request.getKey().toByteArray();
         ByteString sharedKey = UnsafeByteOperations.unsafeWrap(key);
-        Optional<byte[]> before = request.getIgnoreValue() ? view().stored(key, Long.MAX_VALUE) : Optional.empty();
+        Optional<RevisionRow> kept = request.getIgnoreValue() && keyspace.index().current().find(key, Long.MAX_VALUE, made)
+                ? Optional.of(new RevisionRow(made.main(), made.sub(), false)) : Optional.empty();
         ResponseRows previous = request.getPrevKv() && context.answered()
                 ? rows.previous(Span.of(request.getKey(), ByteString.EMPTY), PutResponse.PREV_KV_FIELD_NUMBER, view(), main - 1) : rows.none();
         // A transaction that first deletes the key would crash every Go etcd; no member lets it into the log.
-        ByteString value = request.getIgnoreValue() ? before.map(StoredKeyValue::parse).map(StoredKeyValue::valueSlice).orElse(ByteString.EMPTY)
-                : request.getValue();
+        ByteString value = kept.isPresent() ? StoredKeyValue.parse(view().row(kept.get().main(), kept.get().sub())).valueSlice()
+                : request.getIgnoreValue() ? ByteString.EMPTY : request.getValue();
         long oldLease = leases.leaseOf(sharedKey);
         long lease = request.getIgnoreLease() ? oldLease : request.getLease();
         long sub = changes.count();
         puts++;
         putBytes += key.length + value.size();
         keyspace.index().put(key, main, sub, made);
-        byte[] row = StoredKeyValue.encode(key, new StoredKeyValue.Numbers(made.created(), main, made.version(), lease), value);
+        var numbers = new StoredKeyValue.Numbers(made.created(), main, made.version(), lease);
+        byte[] row = StoredKeyValue.encode(key, numbers, value);
         byte[] rowKey = RowKeys.put(main, sub);
-        context.put(Bucket.KEY, rowKey, row);
+        // No member logs two puts of one key. If a log had them, each read of a derived row would compute all earlier ones.
+        if (kept.isPresent() && keptBytes >= MAX_PLAIN_KEPT_BYTES && kept.get().main() < main) {
+            context.putAll(new KeptValue(new RevisionRow(main, sub, false), kept.get(), numbers, (long) rowKey.length + row.length));
+        } else {
+            context.put(Bucket.KEY, rowKey, row);
+            keptBytes += kept.isPresent() ? value.size() : 0;
+        }
         keyspace.summaries().add(new RevisionRow(main, sub, false), RowSummaries.summarize(rowKey, row));
         keyspace.changed(key);
         if (deletedRanges.isPresent()) {

@@ -79,7 +79,7 @@ class TombstonesTest {
     /** Each row as its sub-revision and its key. */
     private List<String> derivedRows() {
         List<String> rows = new ArrayList<>();
-        runs.forEach(run -> run.scan((rowKey, value) ->
+        runs.forEach(run -> run.scan(DerivedRows.EarlierRows.of(node.state.published()), (rowKey, value) ->
                 rows.add(RowKeys.sub(rowKey) + " " + new String(StoredKeyValue.parse(value).keyBytes(), StandardCharsets.UTF_8))));
         return rows;
     }

@@ -34,12 +34,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Members have so little memory for unsaved rows that they save a deletion in several commits. */
+/** Members have so little memory for unsaved rows that they save a deletion, or puts that keep their values, in several commits. */
 @Tag("full")
 class LargeDeletionTest {
     private static final long MAX_UNSAVED_BYTES = 96 << 10;
     private static final int KEYS = 1_500;
     private static final long LEASE = 7;
+    /** So many keys have a value, which the transaction "keep" moves off its lease. */
+    private static final int VALUES = 8;
+    private static final int VALUE_BYTES = 64 << 10;
     private static final String AFTER_COMMIT = "after the engine's commit";
     private static final Map<String, StorageEngine> ENGINES = Map.of("memory", new MemoryEngine(), "mvstore", new MvStoreEngine(), "bolt", new BoltEngine());
     /** After half of its effect, the transaction would take its other branch. */
@@ -50,7 +53,8 @@ class LargeDeletionTest {
                     .addCompare(Compare.newBuilder().setKey(bytes("k1")).setVersion(1))
                     .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(range("k1", "k11")))
                     .addSuccess(RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(bytes("other"))))
-                    .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(range("k", "l")))));
+                    .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(range("k", "l")))),
+            "keep", InternalRaftRequest.newBuilder().setTxn(keepValues()));
 
     @TempDir(factory = MemoryTempDir.class)
     Path folder;
@@ -61,6 +65,18 @@ class LargeDeletionTest {
 
     private static DeleteRangeRequest.Builder range(String from, String to) {
         return DeleteRangeRequest.newBuilder().setKey(bytes(from)).setRangeEnd(bytes(to));
+    }
+
+    private static TxnRequest.Builder keepValues() {
+        TxnRequest.Builder txn = TxnRequest.newBuilder().addCompare(Compare.newBuilder().setKey(bytes("k0")).setVersion(1));
+        for (int key = 0; key < VALUES; key++) {
+            txn.addSuccessBuilder().getRequestPutBuilder().setKey(bytes("k" + key)).setIgnoreValue(true);
+        }
+        return txn;
+    }
+
+    private static ByteString value(int key) {
+        return bytes(key < VALUES ? Integer.toString(key).repeat(VALUE_BYTES) : "");
     }
 
     private static ManualCluster start(Path data, String engine, long maxUnsavedBytes) throws Exception {
@@ -85,7 +101,7 @@ class LargeDeletionTest {
         apply(cluster, InternalRaftRequest.newBuilder().setLeaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(3_600)));
         TxnRequest.Builder puts = TxnRequest.newBuilder();
         for (int key = 0; key < KEYS; key++) {
-            puts.addSuccess(RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(bytes("k" + key)).setLease(LEASE)));
+            puts.addSuccess(RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(bytes("k" + key)).setValue(value(key)).setLease(LEASE)));
         }
         apply(cluster, InternalRaftRequest.newBuilder().setTxn(puts));
         cluster.converge();
@@ -146,7 +162,7 @@ class LargeDeletionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"mvstore, range", "mvstore, txn", "bolt, lease", "memory, txn"})
+    @CsvSource({"mvstore, range", "mvstore, txn", "bolt, lease", "memory, txn", "mvstore, keep", "bolt, keep"})
     void crashAtAnyWriteLeavesAllOrNothing(String engine, String deletion) throws Exception {
         Path base = filled(engine);
         int expected = expectedHash(base, engine, deletion);

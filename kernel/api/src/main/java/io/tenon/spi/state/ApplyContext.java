@@ -15,7 +15,7 @@ public interface ApplyContext {
 
     /** Writes new rows of the keyspace. The kernel copies them only if they fit into its memory, and otherwise reads them again until they are saved. */
     default void putAll(DerivedRows rows) {
-        rows.scan((key, value) -> {
+        rows.scan(DerivedRows.EarlierRows.of(rows()), (key, value) -> {
             put(Bucket.KEY, key, value);
             return true;
         });

@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -179,22 +180,24 @@ public final class ChangeBuffer {
      * Adds rows of the keyspace that are computed on each read. They are copied while this buffer has space, so that no compaction can take them from a backup
      * that is behind. Beyond that, all key rows of the entry are only counted, and the reader takes them from a view.
      */
-    void skip(DerivedRows skipped) {
+    void skip(DerivedRows skipped, DerivedRows.EarlierRows earlier) {
         if (!isOn()) {
             return;
         }
         if (skippedRows == 0 && sizeBytes.get() + ENTRY_BYTES + rowsBytes + skipped.sizeBytes() + (long) ROW_BYTES * skipped.count() <= maxBytes) {
-            skipped.scan((key, value) -> {
+            skipped.scan(earlier, (key, value) -> {
                 put(Bucket.KEY, key, value);
                 return true;
             });
             return;
         }
         skippedRows += skipped.count();
-        skipped.scan((key, value) -> {
-            noteKeyRow(new Row(Bucket.KEY, key, Optional.of(value)));
-            return false;
-        });
+        if (RowKeys.uncheckedMain(skipped.firstKey()) != revision) {
+            skipped.scan(earlier, (key, value) -> {
+                noteKeyRow(new Row(Bucket.KEY, key, Optional.of(value)));
+                return false;
+            });
+        }
     }
 
     private void noteKeyRow(Row row) {
@@ -244,7 +247,9 @@ public final class ChangeBuffer {
     private long leaveKeyRowsInStore() {
         int before = rows.size();
         rows.removeIf(row -> row.bucket() == Bucket.KEY);
-        rowsBytes = rows.stream().mapToLong(row -> ROW_BYTES + row.key().length + row.value().map(value -> value.length).orElse(0)).sum();
+        // The entry keeps its anchor, which may be a large value.
+        rowsBytes = Stream.concat(rows.stream(), anchorRow.stream())
+                .mapToLong(row -> ROW_BYTES + row.key().length + row.value().map(value -> value.length).orElse(0)).sum();
         long count = skippedRows + before - rows.size();
         skippedRows = 0;
         return count;

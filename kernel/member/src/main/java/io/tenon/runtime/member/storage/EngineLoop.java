@@ -219,7 +219,7 @@ final class EngineLoop implements Loop {
     /** All commits of a batch are one task, so that no other task sees a part of it. */
     private void save(MemTable memTable, long maxPieceBytes) throws EngineException {
         if (memTable.hasDerivedRows()) {
-            SplitCommit.save(memTable, session.applied(), maxPieceBytes, this::commitPiece);
+            SplitCommit.save(memTable, session, maxPieceBytes, this::commitPiece);
         } else {
             commit(memTable, memTable.mark());
         }

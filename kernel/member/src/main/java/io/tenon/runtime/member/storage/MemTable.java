@@ -2,6 +2,7 @@ package io.tenon.runtime.member.storage;
 
 import io.tenon.api.consensus.LogMark;
 import io.tenon.spi.state.DerivedRows;
+import io.tenon.spi.state.DerivedRows.EarlierRows;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.RowVisitor;
 import io.tenon.spi.storage.SealedBatch;
@@ -26,6 +27,7 @@ final class MemTable implements SealedBatch {
     private int newRows;
     private byte[] lastKey = {};
     private boolean hasDerivedRows;
+    private long derivedBytes;
     private long copiedBytes;
     /** Everything that is not a new row of the keyspace, in order. */
     private final List<Operation> others = new ArrayList<>();
@@ -52,6 +54,7 @@ final class MemTable implements SealedBatch {
     void putAll(DerivedRows rows) {
         append(rows.firstKey(), rows);
         sizeBytes += rows.sizeBytes();
+        derivedBytes += rows.sizeBytes();
         newRows += rows.count();
         lastKey = rows.lastKey();
         hasDerivedRows = true;
@@ -88,8 +91,14 @@ final class MemTable implements SealedBatch {
         return count == 0 && others.isEmpty();
     }
 
-    Slice slice() {
-        return new Slice(keys, values, count);
+    /** @param earlier has the rows from which derived ones are computed, also those in this batch */
+    Slice slice(EarlierRows earlier) {
+        return new Slice(keys, values, count, earlier);
+    }
+
+    /** As {@link #slice}, for a store that has all earlier batches. */
+    Slice sliceOver(EarlierRows store) {
+        return slice(key -> sliceOver(store).get(key).or(() -> store.get(key)));
     }
 
     /** The key of the last new row of the keyspace. */
@@ -121,6 +130,11 @@ final class MemTable implements SealedBatch {
         return copiedBytes;
     }
 
+    /** The bytes of the rows that are in memory. */
+    long heldBytes() {
+        return sizeBytes - derivedBytes;
+    }
+
     int deletions() {
         return deletions;
     }
@@ -135,10 +149,13 @@ final class MemTable implements SealedBatch {
         return sizeBytes;
     }
 
-    /** New rows of the keyspace come before its deletions: a row that was written and compacted in one batch is deleted in the end. */
+    /**
+     * New rows of the keyspace come before its deletions: a row that was written and compacted in one batch is deleted in the end. Derived rows may need the
+     * store, so {@link SplitCommit} saves a batch that has some.
+     */
     @Override
     public void replay(Visitor visitor) {
-        slice().scan(NO_BOUND, NO_BOUND, (key, value) -> {
+        sliceOver(_ -> Optional.empty()).scan(NO_BOUND, NO_BOUND, (key, value) -> {
             visitor.put(Bucket.KEY, key, value);
             return true;
         });
@@ -157,7 +174,7 @@ final class MemTable implements SealedBatch {
     }
 
     /** The keyspace rows that a segment had at some instant. */
-    record Slice(byte[][] keys, Object[] values, int count) {
+    record Slice(byte[][] keys, Object[] values, int count, EarlierRows earlier) {
 
         Optional<byte[]> get(byte[] key) {
             int place = floor(key);
@@ -180,7 +197,8 @@ final class MemTable implements SealedBatch {
         boolean scan(byte[] from, byte[] toExclusive, RowVisitor visitor) {
             RowVisitor within = (key, value) -> Arrays.compareUnsigned(key, from) < 0 || !isBefore(key, toExclusive) || visitor.row(key, value);
             for (int place = floor(from); place < count && isBefore(keys[place], toExclusive); place++) {
-                boolean isWanted = values[place] instanceof DerivedRows rows ? rows.scan(within) : within.row(keys[place], (byte[]) values[place]);
+                boolean isWanted = values[place] instanceof DerivedRows rows ? Arrays.compareUnsigned(rows.lastKey(), from) < 0 || rows.scan(earlier, within)
+                        : within.row(keys[place], (byte[]) values[place]);
                 if (!isWanted) {
                     return false;
                 }

@@ -2,6 +2,7 @@ package io.tenon.runtime.member.storage;
 
 import static io.tenon.runtime.member.storage.MemTable.Slice.isBefore;
 
+import io.tenon.spi.state.DerivedRows.EarlierRows;
 import io.tenon.spi.state.Rows;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineClosedException;
@@ -27,8 +28,9 @@ final class MergedRows implements Rows {
         this.segments = segments;
         this.view = view;
         slices = new MemTable.Slice[segments.size()];
+        EarlierRows earlier = EarlierRows.of(this);
         for (int at = 0; at < slices.length; at++) {
-            slices[at] = segments.get(at).slice();
+            slices[at] = segments.get(at).slice(earlier);
         }
     }
 

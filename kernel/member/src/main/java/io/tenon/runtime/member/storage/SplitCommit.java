@@ -51,13 +51,13 @@ public final class SplitCommit {
     }
 
     /**
-     * @param saved         the store's place in the log
+     * @param store         is only read, and has all earlier batches
      * @param maxPieceBytes a commit ends with the row that reaches this size
      */
-    static void save(MemTable batch, LogMark saved, long maxPieceBytes, Target target) throws EngineException {
+    static void save(MemTable batch, EngineSession store, long maxPieceBytes, Target target) throws EngineException {
         // After a replacement of the engine's bundle, the batch at the store's own place is saved again. Its rows must not come under a marker.
-        if (saved.index() < batch.mark().index()) {
-            saveKeyspace(batch, saved, maxPieceBytes, target);
+        if (store.applied().index() < batch.mark().index()) {
+            saveKeyspace(batch, store, maxPieceBytes, target);
         }
         MemTable last = batch.withoutNewRows();
         last.delete(Bucket.KEY, guardKey(batch));
@@ -75,8 +75,14 @@ public final class SplitCommit {
         return key.length == RowKeys.PUT_BYTES && Arrays.equals(value, GUARD_VALUE);
     }
 
-    private static void saveKeyspace(MemTable batch, LogMark saved, long maxPieceBytes, Target target) throws EngineException {
-        MemTable.Slice rows = batch.slice();
+    private static void saveKeyspace(MemTable batch, EngineSession store, long maxPieceBytes, Target target) throws EngineException {
+        LogMark saved = store.applied();
+        // No view stays open during a commit, because it would keep the engine from reusing space.
+        MemTable.Slice rows = batch.sliceOver(key -> {
+            try (EngineView view = store.view()) {
+                return view.get(Bucket.KEY, key);
+            }
+        });
         byte[] firstKey = rows.keys()[0];
         byte[] marker = ByteBuffer.allocate(MARKER_HEADER_BYTES + firstKey.length).put((byte) FORMAT).putLong(saved.index()).put(firstKey).array();
         byte[][] next = {firstKey};

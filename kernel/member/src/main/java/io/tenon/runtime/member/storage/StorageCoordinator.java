@@ -67,6 +67,7 @@ public final class StorageCoordinator {
     private boolean changed;
     private boolean holdsDerivedRows;
     private volatile EngineSize lastSize = new EngineSize(0, 0);
+    /** Without derived rows: they take no heap, so they must not take the pool from its other users. */
     private final AtomicLong sealedBytes = new AtomicLong();
     private final HeapAccount account = HeapAccount.open(HeapBudget.UNSAVED_ROWS, sealedBytes::get);
     private long openSinceNanos;
@@ -117,15 +118,16 @@ public final class StorageCoordinator {
      */
     public void putAll(DerivedRows rows) {
         long heapBytes = rows.sizeBytes() + (long) ROW_BYTES * rows.count();
+        DerivedRows.EarlierRows earlier = DerivedRows.EarlierRows.of(rows());
         if (segments.stream().mapToLong(MemTable::copiedBytes).sum() + heapBytes <= limits.mostTailBytes() / TAIL_PARTS_PER_COPIES) {
             open().addCopiedBytes(heapBytes);
-            rows.scan((key, value) -> {
+            rows.scan(earlier, (key, value) -> {
                 put(Bucket.KEY, key, value);
                 return true;
             });
         } else {
             open().putAll(rows);
-            changes.skip(rows);
+            changes.skip(rows, earlier);
             holdsDerivedRows = true;
         }
     }
@@ -356,7 +358,7 @@ public final class StorageCoordinator {
         MemTable open = open();
         open.seal(applied);
         changes.sealed();
-        sealedBytes.addAndGet(open.sizeBytes());
+        sealedBytes.addAndGet(open.heldBytes());
         engine.orElseThrow().submit(commitOf(open));
         segments.add(new MemTable());
         openSinceNanos = nowNanos;
@@ -436,7 +438,7 @@ public final class StorageCoordinator {
         view = Optional.of(new SharedView(openView()));
         lastSize = session.size();
         while (segments.size() > 1 && segments.getFirst().mark().index() < saved.index()) {
-            sealedBytes.addAndGet(-segments.removeFirst().sizeBytes());
+            sealedBytes.addAndGet(-segments.removeFirst().heldBytes());
         }
         for (MemTable memTable : segments.subList(0, segments.size() - 1)) {
             engine.get().submit(commitOf(memTable));
@@ -496,7 +498,7 @@ public final class StorageCoordinator {
             throw new IllegalStateException("engine saved " + done.memTable().mark() + " before " + segments.getFirst().mark());
         }
         segments.removeFirst();
-        sealedBytes.addAndGet(-done.memTable().sizeBytes());
+        sealedBytes.addAndGet(-done.memTable().heldBytes());
         saved = done.memTable().mark();
         supersede(done.view());
         lastSize = done.by().size();

@@ -139,7 +139,7 @@ class ChangeBufferTest {
 
     @Test
     void derivedRowsThatFitAreCopied() {
-        buffer.skip(new NumberedRows(101, 0, 5));
+        buffer.skip(new NumberedRows(101, 0, 5), NumberedRows.NO_ROWS);
         buffer.applied(new LogMark(1, 11), ByteString.EMPTY);
         ChangeFeed.Entry entry = buffer.read(10, Long.MAX_VALUE).orElseThrow().getFirst();
         assertEquals(0, entry.storedKeyRows());
@@ -149,7 +149,7 @@ class ChangeBufferTest {
     @Test
     void skippedRowsAreCountedWithThoseCopiedBefore() {
         LongStream.range(0, 20).forEach(sub -> buffer.put(Bucket.KEY, RowKeys.tombstone(101, sub), new byte[VALUE_BYTES]));
-        buffer.skip(new NumberedRows(101, 20, 50_000));
+        buffer.skip(new NumberedRows(101, 20, 50_000), NumberedRows.NO_ROWS);
         buffer.delete(Bucket.LEASE, new byte[8]);
         buffer.applied(new LogMark(1, 11), ByteString.EMPTY);
         ChangeFeed.Entry entry = buffer.read(10, Long.MAX_VALUE).orElseThrow().getFirst();
@@ -165,11 +165,18 @@ class ChangeBufferTest {
     @Test
     void entryWithSkippedRowsKeepsItsPlaceAndAnchor() {
         put(11, 101);
-        buffer.skip(new NumberedRows(102, 0, 50_000));
+        buffer.skip(new NumberedRows(102, 0, 50_000), NumberedRows.NO_ROWS);
         buffer.applied(new LogMark(1, 12), ByteString.EMPTY);
         put(13, 103);
         assertEquals(List.of(0L, 50_000L, 0L), buffer.read(10, Long.MAX_VALUE).orElseThrow().stream().map(ChangeFeed.Entry::storedKeyRows).toList());
         assertEquals(Optional.of(new ChangeFeed.Position(12, 1, 102, ChangeFeed.Position.anchorOf(RowKeys.tombstone(102, 0), new byte[1]))),
                 buffer.position(12));
+    }
+
+    @Test
+    void anchorOfSkippedRowsCountsAgainstTheLimit() {
+        buffer.skip(new RepeatedRow(101, 2, 1 << 20), _ -> Optional.of(new byte[VALUE_BYTES]));
+        buffer.applied(new LogMark(1, 11), ByteString.EMPTY);
+        assertTrue(buffer.sizeBytes() > VALUE_BYTES);
     }
 }

@@ -24,7 +24,7 @@ class MemTableTest {
         for (long revision = 0; revision < 1000; revision += 2) {
             memTable.put(Bucket.KEY, key(revision), key(revision));
         }
-        MemTable.Slice slice = memTable.slice();
+        MemTable.Slice slice = memTable.slice(NumberedRows.NO_ROWS);
         for (long revision = 1000; revision < 3000; revision += 2) {
             memTable.put(Bucket.KEY, key(revision), key(revision));
         }

@@ -50,7 +50,7 @@ class SplitCommitTest {
 
     private void crashAfter(int commits) {
         int last = session.marks.size() + commits;
-        assertThrows(EngineException.class, () -> SplitCommit.save(batch, session.applied(), PIECE_BYTES, (piece, mark) -> {
+        assertThrows(EngineException.class, () -> SplitCommit.save(batch, session, PIECE_BYTES, (piece, mark) -> {
             session.commit(piece, mark);
             if (session.marks.size() == last) {
                 throw new EngineException("crash");
@@ -120,7 +120,7 @@ class SplitCommitTest {
 
     @Test
     void onlyTheLastCommitAdvancesTheMark() throws EngineException {
-        SplitCommit.save(batch, BEFORE, PIECE_BYTES, session::commit);
+        SplitCommit.save(batch, session, PIECE_BYTES, session::commit);
         assertEquals(List.of(BEFORE, BEFORE, BEFORE, BEFORE, AFTER), session.marks);
         assertEquals(List.of(2, 6, 6, 4, 4), session.batches);
         assertEquals(rowsAfter(), session.rows());

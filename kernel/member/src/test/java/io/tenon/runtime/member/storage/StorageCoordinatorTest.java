@@ -276,4 +276,24 @@ class StorageCoordinatorTest {
         assertEquals(9, storage.rows().get(Bucket.KEY, RowKeys.tombstone(3, 9)).orElseThrow()[0]);
         assertTrue(storage.rows().get(Bucket.KEY, RowKeys.put(3, 9)).isEmpty());
     }
+
+    @Test
+    void derivedRowsFindEarlierOnesAfterTheEngineReturns() {
+        storage.put(Bucket.KEY, RowKeys.put(2, 0), new byte[] {2});
+        flush(7);
+        loops.stepUntilIdle();
+        storage.put(Bucket.KEY, RowKeys.put(3, 0), new byte[] {3});
+        storage.putAll(new RepeatedRow(4, 2, 1L << 30));
+        storage.putAll(new RepeatedRow(5, 3, 1L << 30));
+        storage.sealIfDue(mark(8), loops.nowNanos());
+        assertEquals(RowKeys.PUT_BYTES + 1, storage.sealedBytes());
+        storage.detach().orElseThrow().stop();
+        storage.attach(session);
+        assertEquals(List.of(2, 3, 2, 3), valuesOf(new byte[0], new byte[0]));
+        loops.stepUntilIdle();
+        storage.rowsPublished();
+        assertFalse(storage.holdsDerivedRows());
+        assertEquals(0, storage.sealedBytes());
+        assertEquals(List.of(2, 3, 2, 3), valuesOf(new byte[0], new byte[0]));
+    }
 }
