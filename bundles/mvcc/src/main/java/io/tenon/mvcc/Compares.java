@@ -1,13 +1,10 @@
 package io.tenon.mvcc;
 
-import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.config.Compat;
 import io.tenon.mvcc.index.KeyVersion;
 import io.tenon.mvcc.read.MvccView;
-import io.tenon.mvcc.read.Span;
-import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.wire.etcdserverpb.Compare;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
@@ -91,70 +88,31 @@ final class Compares {
     }
 
     TakenBranch choose(TxnRequest txn) {
+        return choose(txn, new CompareScan(before, txn));
+    }
+
+    private TakenBranch choose(TxnRequest txn, CompareScan scan) {
         boolean succeeded = true;
+        boolean needsScan = false;
         for (int i = 0; succeeded && i < txn.getCompareCount(); i++) {
-            succeeded = holds(txn.getCompare(i));
+            boolean isScanned = CompareScan.decides(txn.getCompare(i));
+            needsScan |= isScanned;
+            succeeded = isScanned || holdsInIndex(txn.getCompare(i));
         }
+        succeeded = succeeded && (!needsScan || scan.holds(txn));
         List<RequestOp> operations = succeeded ? txn.getSuccessList() : txn.getFailureList();
         List<TakenBranch> nested = new ArrayList<>();
         for (RequestOp operation : operations) {
             if (operation.hasRequestTxn()) {
-                nested.add(choose(operation.getRequestTxn()));
+                nested.add(choose(operation.getRequestTxn(), scan));
             }
         }
         return new TakenBranch(succeeded, operations, nested);
     }
 
-    private boolean holds(Compare compare) {
-        boolean[] any = {false};
-        boolean[] all = {true};
-        before.scan(Span.of(compare), before.revision(), found -> {
-            any[0] = true;
-            all[0] = accepts(compare, order(compare, found));
-            return all[0];
-        });
-        return any[0] ? all[0] : holdsForAbsent(compare);
-    }
-
-    /** A missing key has no value to compare, not even an empty one; its numbers are 0. */
-    private static boolean holdsForAbsent(Compare compare) {
-        return compare.getTarget() != Compare.CompareTarget.VALUE && accepts(compare, Long.compare(0, given(compare)));
-    }
-
-    private int order(Compare compare, KeyVersion found) {
-        return switch (compare.getTarget()) {
-            case VERSION -> Long.compare(found.version(), given(compare));
-            case CREATE -> Long.compare(found.created(), given(compare));
-            case MOD -> Long.compare(found.main(), given(compare));
-            case LEASE -> Long.compare(stored(found).lease(), given(compare));
-            case VALUE -> ByteString.unsignedLexicographicalComparator().compare(
-                    stored(found).valueSlice(), compare.getValue());
-            case UNRECOGNIZED -> 0;
-        };
-    }
-
-    private StoredKeyValue stored(KeyVersion found) {
-        return StoredKeyValue.parse(before.row(found.main(), found.sub()));
-    }
-
-    private static long given(Compare compare) {
-        return switch (compare.getTarget()) {
-            case VERSION -> compare.getVersion();
-            case CREATE -> compare.getCreateRevision();
-            case MOD -> compare.getModRevision();
-            case LEASE -> compare.getLease();
-            case VALUE, UNRECOGNIZED -> 0;
-        };
-    }
-
-    /** @param order of the stored against the given value */
-    private static boolean accepts(Compare compare, int order) {
-        return switch (compare.getResult()) {
-            case EQUAL -> order == 0;
-            case NOT_EQUAL -> order != 0;
-            case GREATER -> order > 0;
-            case LESS -> order < 0;
-            case UNRECOGNIZED -> true;
-        };
+    private boolean holdsInIndex(Compare compare) {
+        KeyVersion found = new KeyVersion();
+        return before.index().find(compare.getKey().toByteArray(), before.revision(), found)
+                ? CompareOperand.ofIndex(compare.getTarget(), found).satisfies(compare) : CompareOperand.absentSatisfies(compare);
     }
 }

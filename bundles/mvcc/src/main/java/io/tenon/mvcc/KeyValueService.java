@@ -28,6 +28,7 @@ import io.tenon.mvcc.read.Reads;
 import io.tenon.mvcc.read.ReservingRead;
 import io.tenon.mvcc.read.ResponseLists;
 import io.tenon.mvcc.read.RowPieces;
+import io.tenon.mvcc.read.ScanLimit;
 import io.tenon.mvcc.read.Span;
 import io.tenon.spi.kv.DeleteCheck;
 import io.tenon.spi.kv.WriteCheck;
@@ -323,7 +324,17 @@ abstract class KeyValueService implements KeyValues {
         });
         InternalRaftRequest entry = context.entry().setTxn(request).build();
         Precondition deletes = deletePrecondition(request, context);
-        if (RequestChecks.readsAtRevision(request)) {
+        if (ScanLimit.admits(request, reads.newest().index())) {
+            proposeReadable(entry, deletes, reply, elsewhere);
+        } else {
+            // If the entry is proposed all the same, for an error that comes first, the apply loop keeps the limit.
+            proposeOrRefuse(new Precheck(entry, Optional.of(ScanLimit.TOO_MANY_SCANS), List.of()), reply::refuse,
+                    () -> proposeReadable(entry, deletes, reply, elsewhere));
+        }
+    }
+
+    private void proposeReadable(InternalRaftRequest entry, Precondition deletes, Reply<TxnResponse> reply, Runnable elsewhere) {
+        if (RequestChecks.readsAtRevision(entry.getTxn())) {
             Precondition readable = (holds, refuse) -> proposeIfReadable(entry, refuse, holds, () -> refuse.accept(HANDED_OVER));
             proposeIfReadable(entry, reply::refuse, () -> propose(entry, deletes.andThen(readable), reply, elsewhere), elsewhere);
         } else {
@@ -386,7 +397,7 @@ abstract class KeyValueService implements KeyValues {
             return;
         }
         boolean queued = proposals.onApplyLoop(() -> {
-            // The refusal tells which branch is taken, so a user who may not read the compared keys must not get it.
+            // The refusal tells which branch is taken, or that a range has many keys, so a user who may not read these keys must not get it.
             if (leasesExist(checked.leases) && isPermitted(checked.entry)) {
                 refuse.accept(checked.refusal.get());
             } else {

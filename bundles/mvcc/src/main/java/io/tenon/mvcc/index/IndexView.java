@@ -61,6 +61,24 @@ public final class IndexView {
         return count(root, from, to, atRevision);
     }
 
+    /** Number of keys in {@code [from, to)}, with the deleted ones that are not compacted yet. No scan of the range visits more. Logarithmic. */
+    public long keyCount(byte[] from, byte[] to) {
+        return Math.max(0, (to.length == 0 ? root.keyCount : keysBelow(to)) - keysBelow(from));
+    }
+
+    private long keysBelow(byte[] key) {
+        long count = 0;
+        IndexNode node = root;
+        while (node instanceof Branch branch) {
+            int child = branch.childOf(key);
+            for (int i = 0; i < child; i++) {
+                count += branch.child(i).keyCount;
+            }
+            node = branch.child(child);
+        }
+        return count + ((Leaf) node).ceiling(key);
+    }
+
     /** All kept revisions of a key, newest first. */
     public List<RevisionRow> revisions(byte[] key) {
         List<RevisionRow> revisions = new ArrayList<>();
@@ -202,6 +220,10 @@ public final class IndexView {
 
         /** False when the scan is over. */
         boolean visit(IndexNode node, byte[] from) {
+            // Deleted keys stay until a compaction, and each scan of their range would visit them.
+            if (node.live == 0 && node.newest <= atRevision) {
+                return true;
+            }
             return switch (node) {
                 case Leaf leaf -> visitLeaf(leaf, from);
                 case Branch branch -> visitBranch(branch, from);

@@ -19,6 +19,7 @@ public final class ListMemory {
     private final AnswerMemory budget;
     private final Kind kind;
     private long usedBytes;
+    private long sortedBytes;
     /** Guarded by this object's lock. */
     private final List<Held> shares = new ArrayList<>();
     /** The sum of the shares. Written under the lock. */
@@ -68,6 +69,17 @@ public final class ListMemory {
         long more = Math.max(usedBytes - held, held / 8);
         Optional<Share> share = kind == Kind.READ ? budget.tryTake(more, this::reclaim) : budget.takeAhead(more, this::reclaim);
         add(share.orElseThrow(ShortageException::new), more);
+    }
+
+    /** As {@link #reserve}, for a row that was read to be sorted by its value. */
+    void reserveSorted(int rowBytes) {
+        sortedBytes += rowBytes;
+        reserve(rowBytes);
+    }
+
+    /** The sum of all rows that the request has sorted by their values, including those that are freed. */
+    long sortedBytes() {
+        return sortedBytes;
     }
 
     /** Notes that only this much is still in use. The shares stay, for the next reservations. */

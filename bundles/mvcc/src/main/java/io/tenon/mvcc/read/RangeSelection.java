@@ -171,7 +171,7 @@ public record RangeSelection(RevisionList rows, boolean more, long count) {
             StoredKeyValue[] stored = new StoredKeyValue[rows.size()];
             for (int from = 0; from < rows.size(); from += MAX_UNRESERVED_ROWS) {
                 RowFetch.fetch(source.view, rows, from, Math.min(rows.size(), from + MAX_UNRESERVED_ROWS), (position, row) -> {
-                    memory.reserve(row.length);
+                    memory.reserveSorted(row.length);
                     stored[position] = StoredKeyValue.parse(row);
                     return true;
                 });

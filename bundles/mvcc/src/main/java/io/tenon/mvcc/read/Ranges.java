@@ -37,7 +37,7 @@ public final class Ranges {
 
     /** @param maxInlineBytes longer rows become a listing, and none of them is held */
     static Found read(RangeRequest request, MvccView view, ListMemory memory, int maxInlineBytes) {
-        if (isOneKey(request)) {
+        if (isOneKey(request) && maxInlineBytes > 0) {
             Found one = one(request, view, maxInlineBytes);
             return one.rows.listing().map(held -> new Found(ResponseRows.later(held.unread(), memory), false, one.count, one.atRevision)).orElse(one);
         }

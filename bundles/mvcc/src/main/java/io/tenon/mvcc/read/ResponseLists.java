@@ -23,12 +23,17 @@ public final class ResponseLists {
     private static final int OPERATION_BYTES = 192;
     /** A response may always have this many bytes of rows: a listing would be no smaller. */
     private static final int MIN_INLINE_BYTES = 1 << 10;
+    /** A range reads rows to learn that they are too long for the response. After this many listings, all further rows become listings without being read. */
+    private static final int MAX_TRIED_LISTINGS = 16;
     private final ListMemory memory;
     private final InlineRows shared;
     private final List<Optional<RowPieces>> listings = new ArrayList<>();
     private long revision = Long.MAX_VALUE;
     /** The size of the rows that are part of the response already. */
     private int inlineBytes;
+    private int listingCount;
+    /** For the {@link ScanLimit} of a write. */
+    private long visits;
     /** The client gets this in the place of the response, so later rows are not collected. */
     private Optional<Refusal> refusal = Optional.empty();
 
@@ -64,6 +69,10 @@ public final class ResponseLists {
      * @param lastRevision the revision before the entry
      */
     public Ranges.Found rangeOfWrite(RangeRequest request, MvccView view, long lastRevision) {
+        visits += ScanLimit.visits(request, view.index());
+        if (refusal.isEmpty() && !ScanLimit.admitsApplied(visits, memory.sortedBytes(), view.index())) {
+            refuse(ScanLimit.APPLIED_WITH_TOO_MANY_SCANS);
+        }
         if (refusal.isEmpty()) {
             try {
                 Ranges.Found found = Ranges.read(request, view, memory, maxInlineBytes());
@@ -108,12 +117,16 @@ public final class ResponseLists {
 
     /** The rows of a transaction are read at once up to the length of one message, however many operations it has. */
     private int maxInlineBytes() {
+        if (listingCount >= MAX_TRIED_LISTINGS) {
+            return 0;
+        }
         long leftBytes = Math.min(shared.leftBytes, LongRead.WHOLE_BYTES - inlineBytes);
         return Math.clamp(Math.max(leftBytes, MIN_INLINE_BYTES - inlineBytes), 0, AnswerMemory.FREE_BYTES);
     }
 
     private void add(ResponseRows rows, long atRevision) {
         listings.add(rows.listing());
+        listingCount += rows.listing().isPresent() ? 1 : 0;
         revision = Math.min(revision, atRevision);
         for (ByteString row : rows.kvs()) {
             inlineBytes += row.size();

@@ -34,7 +34,7 @@ public record ResponseRows(List<ByteString> kvs, Optional<RowPieces> listing) {
         if (listing.size() == 0) {
             return NOTHING;
         }
-        Optional<List<ByteString>> kvs = listing.size() > MANY ? Optional.empty() : listing.readIfWithin(view, maxInlineBytes);
+        Optional<List<ByteString>> kvs = listing.size() > MANY || maxInlineBytes == 0 ? Optional.empty() : listing.readIfWithin(view, maxInlineBytes);
         return kvs.isPresent() ? new ResponseRows(kvs.get(), Optional.empty()) : later(listing, memory);
     }
 

@@ -97,6 +97,26 @@ class KeyIndexTest {
     }
 
     @Test
+    void keyCountIncludesDeletedKeysThatAScanSkips() {
+        KeyIndex index = new KeyIndex();
+        for (int key = 100_000; key < 120_000; key++) {
+            index.put(bytes("k" + key), 2, key, new KeyVersion());
+        }
+        for (int key = 100_001; key < 119_999; key++) {
+            index.remove(bytes("k" + key), 3, key);
+        }
+        IndexView view = index.freeze();
+        assertEquals(20_000, view.keyCount(NO_BOUND, NO_BOUND));
+        assertEquals(12_345, view.keyCount(bytes("k100005"), bytes("k112350")));
+        assertEquals(0, view.keyCount(bytes("k112350"), bytes("k100005")));
+        List<Long> subs = new ArrayList<>();
+        view.scan(NO_BOUND, bytes("k110000"), 3, found -> subs.add(found.sub()));
+        view.scan(bytes("k110000"), NO_BOUND, 3, found -> subs.add(found.sub()));
+        view.scan(bytes("k110000"), bytes("k110001"), 2, found -> subs.add(found.sub()));
+        assertEquals(List.of(100_000L, 119_999L, 110_000L), subs);
+    }
+
+    @Test
     void hugeKeysSplitLeavesByBytes() {
         KeyIndex index = new KeyIndex();
         byte[] huge = new byte[200_000];
