@@ -12,6 +12,7 @@ import io.netty.util.concurrent.Future;
 import io.tenon.api.Refusals;
 import io.tenon.api.loop.WakeUps;
 import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.HeapCounter;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.grpc.call.NodeCalls;
@@ -73,6 +74,8 @@ public final class ClientPorts implements AutoCloseable {
     private final KeptPorts sockets;
     private final Optional<KeptPorts> ownSockets;
     private final MetadataBudget metadata;
+    /** Only counts, so that requests and answers get less. A full pool must not keep probes and operators out. */
+    private final HeapCounter connectionMemory = new HeapCounter(HeapBudget.OPEN_CALLS, Long.MAX_VALUE);
     private final RequestShares shares;
     private final SharedPortNegotiator protocols;
     /** Present if an address needs it. */
@@ -179,6 +182,8 @@ public final class ClientPorts implements AutoCloseable {
     }
 
     private void guard(Channel connection, SocketAddress address) {
+        connectionMemory.take(PortSettings.CONNECTION_BYTES);
+        var _ = connection.closeFuture().addListener(_ -> connectionMemory.release(PortSettings.CONNECTION_BYTES));
         ListenAddress served = settings.listen().stream().filter(one -> one.address().equals(address)).findFirst().orElseThrow();
         connection.attr(ListenAddress.KEY).set(served);
         connection.config().setRecvByteBufAllocator(new ReadShare());

@@ -37,7 +37,9 @@ public record PortSettings(List<ListenAddress> listen, NodeConfig.Limits limits,
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
     /** The heap that an open call takes. */
     private static final long STREAM_BYTES = 2 << 10;
-    /** An idle connection with TLS takes 12 KiB of the heap, so all connections take less than a fifth of it. */
+    /** The heap of an idle connection with TLS. */
+    static final long CONNECTION_BYTES = 12 << 10;
+    /** All connections take less than a fifth of the heap. */
     private static final long HEAP_BYTES_PER_CONNECTION = 64 << 10;
     private static final long FEWEST_STREAMS = 1000;
     /** Go's gRPC server pings no more often either. */

@@ -29,7 +29,7 @@ public enum HeapBudget {
     CHANGE_FEED(64, 4),
     /** Watchers, with their keys. */
     WATCHERS(64, 4),
-    /** Open calls of gRPC. */
+    /** Connections of clients, and their open calls of gRPC. */
     OPEN_CALLS(64, 2),
     /** Large requests of clients. */
     REQUESTS(64, 1),

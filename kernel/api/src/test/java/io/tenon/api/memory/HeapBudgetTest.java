@@ -23,9 +23,12 @@ class HeapBudgetTest {
 
     @AfterEach
     void emptyAccounts() {
-        stateBytes.set(0);
-        answerBytes.set(0);
-        Reference.reachabilityFence(state);
+        try {
+            stateBytes.set(0);
+            answerBytes.set(0);
+        } finally {
+            Reference.reachabilityFence(state);
+        }
     }
 
     @Test
