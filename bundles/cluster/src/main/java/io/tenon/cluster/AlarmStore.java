@@ -8,10 +8,15 @@ import io.tenon.spi.storage.Bucket;
 import io.tenon.wire.etcdserverpb.AlarmMember;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.AlarmType;
-import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,53 +30,44 @@ import org.slf4j.LoggerFactory;
 final class AlarmStore {
     private static final Logger LOG = LoggerFactory.getLogger(AlarmStore.class);
 
-    private volatile ActiveAlarms activeAlarms = ActiveAlarms.NONE;
+    /** In the order of their activation. Guarded by this. */
+    private final Set<AlarmMember> alarms = new LinkedHashSet<>();
+    /** The number of alarms of each type that has any. Owned by the apply loop. */
+    private final Map<AlarmType, Integer> counts = new EnumMap<>(AlarmType.class);
+    /** The copy of the alarms for readers; empty from a change until it is needed. Guarded by this. */
+    private Optional<List<AlarmMember>> listed = Optional.empty();
+    private volatile Types types = Types.NONE;
 
     /** @param lifted types that are active but not in force up to 3.5 */
-    private record ActiveAlarms(List<AlarmMember> alarms, Set<AlarmType> lifted) {
-        static final ActiveAlarms NONE = new ActiveAlarms(List.of(), Set.of());
-
-        ActiveAlarms {
-            Set<AlarmType> active = typesOf(alarms);
-            active.retainAll(lifted);
-            lifted = active;
-        }
-
-        private static Set<AlarmType> typesOf(List<AlarmMember> alarms) {
-            Set<AlarmType> types = EnumSet.noneOf(AlarmType.class);
-            alarms.forEach(alarm -> types.add(alarm.getAlarm()));
-            return types;
-        }
-
-        boolean has(AlarmType type) {
-            for (int i = 0; i < alarms.size(); i++) {
-                if (alarms.get(i).getAlarm() == type) {
-                    return true;
-                }
-            }
-            return false;
-        }
+    private record Types(Set<AlarmType> active, Set<AlarmType> lifted) {
+        static final Types NONE = new Types(Set.of(), Set.of());
 
         /** The types that are active, but for one. */
         Set<AlarmType> others(AlarmType type) {
-            Set<AlarmType> types = typesOf(alarms);
-            types.remove(type);
-            return types;
+            return copy(active, other -> other != type);
+        }
+
+        /** In the order of their numbers. */
+        static Set<AlarmType> copy(Set<AlarmType> types, Predicate<AlarmType> kept) {
+            return types.stream().filter(kept).collect(Collectors.toCollection(() -> EnumSet.noneOf(AlarmType.class)));
         }
     }
 
-    List<AlarmMember> all() {
-        return activeAlarms.alarms;
+    synchronized List<AlarmMember> all() {
+        if (listed.isEmpty()) {
+            listed = Optional.of(List.copyOf(alarms));
+        }
+        return listed.orElseThrow();
     }
 
     boolean active(AlarmType type) {
-        return activeAlarms.has(type);
+        return types.active.contains(type);
     }
 
     /** True if alarms of this type are in force. */
     boolean inForce(AlarmType type, Compat release) {
-        ActiveAlarms now = activeAlarms;
-        return now.has(type) && (allCount(release) || !now.lifted.contains(type));
+        Types now = types;
+        return now.active.contains(type) && (allCount(release) || !now.lifted.contains(type));
     }
 
     private static boolean allCount(Compat release) {
@@ -84,7 +80,7 @@ final class AlarmStore {
      */
     List<AlarmMember> apply(ApplyContext context, AlarmRequest request, Compat release) {
         return switch (request.getAction()) {
-            case GET -> activeAlarms.alarms.stream()
+            case GET -> all().stream()
                     .filter(alarm -> request.getAlarmValue() == 0 || alarm.getAlarmValue() == request.getAlarmValue()).toList();
             case ACTIVATE -> activate(context, alarmOf(request), release);
             case DEACTIVATE -> deactivate(context, alarmOf(request), release);
@@ -95,26 +91,44 @@ final class AlarmStore {
 
     /** Takes in a stored alarm. */
     void load(AlarmMember alarm) {
-        activeAlarms = new ActiveAlarms(with(alarm), activeAlarms.lifted);
+        add(alarm);
+        publish(types.lifted);
     }
 
     /** Takes in the lifted types, after the alarms. */
     void load(LiftedAlarms lifted) {
-        activeAlarms = new ActiveAlarms(activeAlarms.alarms, lifted.types());
+        publish(lifted.types());
     }
 
     LiftedAlarms lifted() {
-        return new LiftedAlarms(activeAlarms.lifted);
+        return new LiftedAlarms(types.lifted);
     }
 
-    void clear() {
-        activeAlarms = ActiveAlarms.NONE;
+    synchronized void clear() {
+        alarms.clear();
+        counts.clear();
+        listed = Optional.empty();
+        types = Types.NONE;
     }
 
-    private List<AlarmMember> with(AlarmMember alarm) {
-        List<AlarmMember> more = new ArrayList<>(activeAlarms.alarms);
-        more.add(alarm);
-        return List.copyOf(more);
+    /** False if the alarm is active already. */
+    private synchronized boolean add(AlarmMember alarm) {
+        boolean isNew = alarms.add(alarm);
+        if (isNew) {
+            counts.merge(alarm.getAlarm(), 1, Integer::sum);
+            listed = Optional.empty();
+        }
+        return isNew;
+    }
+
+    /** False if the alarm is not active. */
+    private synchronized boolean remove(AlarmMember alarm) {
+        boolean wasActive = alarms.remove(alarm);
+        if (wasActive) {
+            counts.computeIfPresent(alarm.getAlarm(), (_, count) -> count == 1 ? null : count - 1);
+            listed = Optional.empty();
+        }
+        return wasActive;
     }
 
     /** An unknown type crashes every Go etcd; here it has no effect. */
@@ -123,33 +137,36 @@ final class AlarmStore {
         if (type == AlarmType.NONE || type == AlarmType.UNRECOGNIZED) {
             return List.of();
         }
-        if (!activeAlarms.alarms.contains(alarm)) {
+        boolean takesOver = !active(type) && !allCount(release);
+        if (add(alarm)) {
             context.put(Bucket.ALARM, alarm.toByteArray(), ClusterRow.EMPTY);
             LOG.warn("alarm raised alarm={} from={}", type, MemberIds.hex(alarm.getMemberID()));
-            boolean takesOver = !activeAlarms.has(type) && !allCount(release);
-            change(context, with(alarm), takesOver ? activeAlarms.others(type) : activeAlarms.lifted);
+            change(context, takesOver ? types.others(type) : types.lifted);
         }
         return List.of(alarm);
     }
 
     private List<AlarmMember> deactivate(ApplyContext context, AlarmMember alarm, Compat release) {
-        List<AlarmMember> fewer = new ArrayList<>(activeAlarms.alarms);
-        if (!fewer.remove(alarm)) {
+        if (!remove(alarm)) {
             return List.of();
         }
         context.delete(Bucket.ALARM, alarm.toByteArray());
         LOG.warn("alarm disarmed alarm={} from={}", alarm.getAlarm(), MemberIds.hex(alarm.getMemberID()));
-        boolean liftsAll = fewer.stream().noneMatch(other -> other.getAlarm() == alarm.getAlarm()) && !allCount(release);
-        change(context, List.copyOf(fewer), liftsAll ? activeAlarms.others(alarm.getAlarm()) : activeAlarms.lifted);
+        boolean liftsAll = !counts.containsKey(alarm.getAlarm()) && !allCount(release);
+        change(context, liftsAll ? types.others(alarm.getAlarm()) : types.lifted);
         return List.of(alarm);
     }
 
-    private void change(ApplyContext context, List<AlarmMember> alarms, Set<AlarmType> lifted) {
-        Set<AlarmType> before = activeAlarms.lifted;
-        activeAlarms = new ActiveAlarms(alarms, lifted);
-        if (!before.equals(activeAlarms.lifted)) {
+    private void change(ApplyContext context, Set<AlarmType> lifted) {
+        Set<AlarmType> before = types.lifted;
+        publish(lifted);
+        if (!before.equals(types.lifted)) {
             lifted().write(context);
         }
+    }
+
+    private void publish(Set<AlarmType> lifted) {
+        types = new Types(Set.copyOf(counts.keySet()), Types.copy(lifted, counts::containsKey));
     }
 
     private static AlarmMember alarmOf(AlarmRequest request) {

@@ -9,7 +9,9 @@ import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.config.Compat;
 import io.tenon.spi.storage.Bucket;
+import io.tenon.testkit.Allocations;
 import io.tenon.testkit.RecordedMetrics;
+import io.tenon.wire.etcdserverpb.AlarmMember;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.AlarmResponse;
 import io.tenon.wire.etcdserverpb.AlarmType;
@@ -50,6 +52,18 @@ class AlarmStoreTest {
         restarted.node.apply(request(AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.NOSPACE));
         assertFalse(restarted.machine.active(AlarmType.NOSPACE));
         assertEquals(0, restarted.node.saved().count(Bucket.ALARM));
+    }
+
+    @Test
+    void loadingAlarmsTakesLinearWork() {
+        int count = 5000;
+        Allocations.assertBelow(2000L * count, () -> {
+            AlarmStore store = new AlarmStore();
+            for (int id = 0; id < count; id++) {
+                store.load(AlarmMember.newBuilder().setMemberID(id).setAlarm(AlarmType.NOSPACE).build());
+            }
+            assertEquals(count, store.all().size());
+        });
     }
 
     @Test

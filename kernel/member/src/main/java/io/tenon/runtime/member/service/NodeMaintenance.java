@@ -49,6 +49,10 @@ public final class NodeMaintenance implements Maintenance, LocalHealth {
     private static final Refusal NO_ENGINE = Refusal.of(StatusCode.UNAVAILABLE, "etcdserver: storage engine is not available");
     private static final Refusal NO_DATABASE_FORM =
             Refusal.of(StatusCode.UNAVAILABLE, "etcdserver: no deployed bundle supports etcd's database file");
+    /** Every member keeps the alarms in its heap, and lists them in each answer of {@code Status}. */
+    private static final int MAX_ALARMS = 256;
+    private static final Refusal TOO_MANY_ALARMS = Refusal.of(StatusCode.RESOURCE_EXHAUSTED,
+            "etcdserver: too many alarms are active, remove them with \"etcdctl alarm disarm\"");
 
     private final NodeConfig config;
     private final WorkerPool workers;
@@ -143,13 +147,30 @@ public final class NodeMaintenance implements Maintenance, LocalHealth {
         } else if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE && request.getAlarm() == AlarmType.UNRECOGNIZED) {
             // Once logged, it would crash every etcd.
             reply.refuse(Refusal.of(StatusCode.INVALID_ARGUMENT, "etcdserver: unknown alarm type " + request.getAlarmValue()));
+        } else if (exceedsAlarmLimit(request, activeAlarms())) {
+            withNode(reply, parts -> onApplyLoop(parts, reply, () -> {
+                if (parts.machines().membershipInPlace().stream().flatMap(port -> port.members().stream()).anyMatch(one -> one.id() == request.getMemberID())) {
+                    propose(parts, request, context, reply);
+                } else {
+                    reply.refuse(TOO_MANY_ALARMS);
+                }
+            }));
         } else {
             // In the log, an unknown type would crash etcd in a downgrade. Disarming the type NONE has the same result: it matches no alarm.
             AlarmRequest logged = request.getAlarm() != AlarmType.UNRECOGNIZED ? request
                     : AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.DEACTIVATE).build();
-            withNode(reply, parts -> parts.pipeline().propose(context.entry().setAlarm(logged).build(),
-                    reply.step(answer -> reply.accept((AlarmResponse) answer))));
+            withNode(reply, parts -> propose(parts, logged, context, reply));
         }
+    }
+
+    /** True if the request would raise an alarm beyond the limit, which only the ID of a member may do. Requests that are under way are not counted. */
+    private static boolean exceedsAlarmLimit(AlarmRequest request, List<AlarmMember> active) {
+        return request.getAction() == AlarmRequest.AlarmAction.ACTIVATE && active.size() >= MAX_ALARMS
+                && !active.contains(AlarmMember.newBuilder().setMemberID(request.getMemberID()).setAlarm(request.getAlarm()).build());
+    }
+
+    private static void propose(NodeParts parts, AlarmRequest request, CallContext context, Reply<AlarmResponse> reply) {
+        parts.pipeline().propose(context.entry().setAlarm(request).build(), reply.step(answer -> reply.accept((AlarmResponse) answer)));
     }
 
     @Override
