@@ -1,6 +1,7 @@
 package io.tenon.auth;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.tenon.api.Refusals;
 import io.tenon.api.config.Compat;
 import io.tenon.spi.state.ApplyContext;
@@ -26,8 +27,10 @@ import io.tenon.wire.etcdserverpb.AuthUserRevokeRoleResponse;
 import io.tenon.wire.etcdserverpb.AuthenticateResponse;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Applies entries about users and roles, and builds their answers. Called on the apply loop. */
 final class AuthApplier {
@@ -38,6 +41,8 @@ final class AuthApplier {
     private final AuthState state;
     private final AuthStore changes;
     private final Compat compat;
+    /** The answers of reads at the current revision, by their subjects. */
+    private IdentityHashMap<Object, MessageLite> sharedAnswers = new IdentityHashMap<>();
 
     AuthApplier(AuthState state, AuthStore changes, Compat compat) {
         this.state = state;
@@ -86,13 +91,17 @@ final class AuthApplier {
             answer = AuthUserRevokeRoleResponse.newBuilder().setHeader(header).build();
         } else if (request.hasAuthUserGet()) {
             User user = state.user(request.getAuthUserGet().getNameBytes()).orElseThrow(Refusals.USER_NAME_NOT_FOUND::asException);
-            AuthUserGetResponse.Builder got = AuthUserGetResponse.newBuilder().setHeader(header);
-            user.getRolesList().forEach(got::addRolesBytes);
-            answer = got.build();
+            answer = shared(context, user, AuthUserGetResponse.getDefaultInstance(), () -> {
+                AuthUserGetResponse.Builder got = AuthUserGetResponse.newBuilder();
+                user.getRolesList().forEach(got::addRolesBytes);
+                return got.build();
+            }).toBuilder().setHeader(header).build();
         } else if (request.hasAuthUserList()) {
-            AuthUserListResponse.Builder all = AuthUserListResponse.newBuilder().setHeader(header);
-            state.userNames().forEach(all::addUsersBytes);
-            answer = all.build();
+            answer = shared(context, AuthUserListResponse.class, AuthUserListResponse.getDefaultInstance(), () -> {
+                AuthUserListResponse.Builder all = AuthUserListResponse.newBuilder();
+                state.userNames().forEach(all::addUsersBytes);
+                return all.build();
+            }).toBuilder().setHeader(header).build();
         }
         return Optional.ofNullable(answer);
     }
@@ -114,12 +123,36 @@ final class AuthApplier {
         } else if (request.hasAuthRoleGet()) {
             Role role = state.role(request.getAuthRoleGet().getRoleBytes()).orElseThrow(Refusals.ROLE_NAME_NOT_FOUND::asException);
             boolean hasEverything = compat.atLeast(Compat.V3_6) && role.getName().equals(AuthState.ROOT);
-            answer = AuthRoleGetResponse.newBuilder().setHeader(header).addAllPerm(hasEverything ? List.of(EVERYTHING) : role.getKeyPermissionList()).build();
+            answer = shared(context, role, AuthRoleGetResponse.getDefaultInstance(),
+                    () -> AuthRoleGetResponse.newBuilder().addAllPerm(hasEverything ? List.of(EVERYTHING) : role.getKeyPermissionList()).build())
+                    .toBuilder().setHeader(header).build();
         } else if (request.hasAuthRoleList()) {
-            AuthRoleListResponse.Builder all = AuthRoleListResponse.newBuilder().setHeader(header);
-            state.roleNames().forEach(all::addRolesBytes);
-            answer = all.build();
+            answer = shared(context, AuthRoleListResponse.class, AuthRoleListResponse.getDefaultInstance(), () -> {
+                AuthRoleListResponse.Builder all = AuthRoleListResponse.newBuilder();
+                state.roleNames().forEach(all::addRolesBytes);
+                return all.build();
+            }).toBuilder().setHeader(header).build();
         }
         return Optional.ofNullable(answer);
+    }
+
+    /**
+     * Returns an answer without a header. It is built once for each revision, and its copies with headers share its list.
+     *
+     * @param subject the user, the role, or the type of a list of all
+     * @param empty   the answer if no client of this member waits
+     */
+    private <T extends MessageLite> T shared(ApplyContext context, Object subject, T empty, Supplier<T> build) {
+        if (!context.answered()) {
+            return empty;
+        }
+        @SuppressWarnings("unchecked") // The subject determines the type.
+        T answer = (T) sharedAnswers.computeIfAbsent(subject, _ -> build.get());
+        return answer;
+    }
+
+    /** Forgets the shared answers, because the state has changed. */
+    void clear() {
+        sharedAnswers = new IdentityHashMap<>();
     }
 }

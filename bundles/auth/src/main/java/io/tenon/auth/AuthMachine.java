@@ -185,6 +185,7 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
     public void restore(EngineView view, Ports ports) {
         state.clear();
         tokens.clear();
+        answers.clear();
         long maxBytes = StateTooLargeException.maxLoadedBytes();
         long[] droppedBytes = {0};
         for (Bucket bucket : List.of(Bucket.AUTH, Bucket.AUTH_USERS, Bucket.AUTH_ROLES)) {
@@ -207,6 +208,11 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
     @Override
     public long heapBytes() {
         return state.heapBytes() + tokens.heapBytes();
+    }
+
+    @Override
+    public long reservedHeapBytes() {
+        return state.reservedHeapBytes();
     }
 
     private void begin(Ports ports) {
@@ -270,7 +276,10 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
         long revisionBefore = state.revision();
         appliedIndex = context.mark().index();
         Object answer = answers.answer(context, request);
-        changed |= revisionBefore != state.revision();
+        if (revisionBefore != state.revision()) {
+            changed = true;
+            answers.clear();
+        }
         if (before != state.enabled()) {
             changed = true;
             tell();
@@ -320,6 +329,7 @@ public final class AuthMachine extends PasswordCalls implements StateMachine, Pe
         }
         state.clear();
         tokens.clear();
+        answers.clear();
         for (Object row : rows) {
             List<?> columns = (List<?>) row;
             Bucket bucket = Bucket.of((String) columns.get(0)).orElseThrow();

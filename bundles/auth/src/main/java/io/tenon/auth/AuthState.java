@@ -1,6 +1,7 @@
 package io.tenon.auth;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.tenon.api.auth.Auth;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.wire.authpb.Role;
@@ -27,14 +28,17 @@ final class AuthState implements AuthData {
     private static final int ENTRY_BYTES = 256;
     /** The objects of one role of a user, or of one permission of a role. */
     private static final int GRANT_BYTES = 112;
+    /** The objects of a row that waits for the engine. */
+    private static final int ROW_BYTES = 100;
 
     private final TreeMap<ByteString, User> users = new TreeMap<>(IN_BYTE_ORDER);
-    private final TreeMap<ByteString, Role> roles = new TreeMap<>(IN_BYTE_ORDER);
+    private final TreeMap<ByteString, RoleKeys> roles = new TreeMap<>(IN_BYTE_ORDER);
     /** Cleared at every change. */
     private final PermissionCache access = new PermissionCache();
     private volatile boolean enabled;
     private volatile long revision = FIRST_REVISION;
     private long heapBytes;
+    private long reservedHeapBytes;
 
     /** A stored row. */
     record Row(Bucket bucket, byte[] key, byte[] value) {
@@ -51,6 +55,7 @@ final class AuthState implements AuthData {
         roles.clear();
         access.clear();
         heapBytes = 0;
+        reservedHeapBytes = 0;
     }
 
     void load(Row row) {
@@ -77,18 +82,26 @@ final class AuthState implements AuthData {
         rows.add(new Row(Bucket.AUTH, AuthRow.ENABLED_KEY, AuthRow.enabled(enabled)));
         rows.add(new Row(Bucket.AUTH, AuthRow.REVISION_KEY, AuthRow.revision(revision)));
         users.forEach((name, user) -> rows.add(new Row(Bucket.AUTH_USERS, name.toByteArray(), user.toByteArray())));
-        roles.forEach((name, role) -> rows.add(new Row(Bucket.AUTH_ROLES, name.toByteArray(), role.toByteArray())));
+        roles.forEach((name, keys) -> rows.add(new Row(Bucket.AUTH_ROLES, name.toByteArray(), keys.role().toByteArray())));
         return rows;
     }
 
     /** Of all rows, in their order. Unknown fields of a user's options do not count: a snapshot of etcd may have some that its log entry loses here. */
     Auth.AuthDigest digest() {
         CRC32C hash = new CRC32C();
-        for (Row row : rows()) {
-            hash.update(row.key);
-            hash.update(row.bucket == Bucket.AUTH_USERS ? withKnownOptions(users.get(ByteString.copyFrom(row.key))).toByteArray() : row.value);
-        }
+        hash.update(AuthRow.ENABLED_KEY);
+        hash.update(AuthRow.enabled(enabled));
+        hash.update(AuthRow.REVISION_KEY);
+        hash.update(AuthRow.revision(revision));
+        // One row at a time is in memory.
+        users.forEach((name, user) -> update(hash, name, withKnownOptions(user)));
+        roles.forEach((name, keys) -> update(hash, name, keys.role()));
         return new Auth.AuthDigest(revision, hash.getValue());
+    }
+
+    private static void update(CRC32C hash, ByteString name, MessageLite value) {
+        hash.update(name.toByteArray());
+        hash.update(value.toByteArray());
     }
 
     private static User withKnownOptions(User user) {
@@ -121,20 +134,22 @@ final class AuthState implements AuthData {
     }
 
     @Override
-    public Optional<Role> role(ByteString name) {
+    public Optional<RoleKeys> keysOfRole(ByteString name) {
         return Optional.ofNullable(roles.get(name));
     }
 
     void put(User user) {
-        heapBytes += bytesOf(user) - bytesOf(users.put(user.getName(), user));
+        count(users.put(user.getName(), user), -1);
+        count(user, 1);
     }
 
     void put(Role role) {
-        heapBytes += bytesOf(role) - bytesOf(roles.put(role.getName(), role));
+        RoleKeys keys = new RoleKeys(role);
+        heapBytes += bytesOf(keys) - bytesOf(roles.put(role.getName(), keys));
     }
 
     void removeUser(ByteString name) {
-        heapBytes -= bytesOf(users.remove(name));
+        count(users.remove(name), -1);
     }
 
     void removeRole(ByteString name) {
@@ -146,14 +161,22 @@ final class AuthState implements AuthData {
         return heapBytes;
     }
 
-    /** @param user null for none */
-    private static long bytesOf(User user) {
-        return user == null ? 0 : ENTRY_BYTES + user.getSerializedSize() + (long) GRANT_BYTES * user.getRolesCount();
+    /** The rows of all users with a role, because the deletion of a role writes the rows of its users in one entry. */
+    long reservedHeapBytes() {
+        return reservedHeapBytes;
     }
 
-    /** @param role null for none */
-    private static long bytesOf(Role role) {
-        return role == null ? 0 : ENTRY_BYTES + role.getSerializedSize() + (long) GRANT_BYTES * role.getKeyPermissionCount();
+    /** @param user null for none */
+    private void count(User user, int sign) {
+        if (user != null) {
+            heapBytes += sign * (ENTRY_BYTES + user.getSerializedSize() + (long) GRANT_BYTES * user.getRolesCount());
+            reservedHeapBytes += user.getRolesCount() == 0 ? 0 : sign * ((long) ROW_BYTES + user.getName().size() + user.getSerializedSize());
+        }
+    }
+
+    /** @param keys null for none */
+    private static long bytesOf(RoleKeys keys) {
+        return keys == null ? 0 : ENTRY_BYTES + keys.role().getSerializedSize() + (long) GRANT_BYTES * keys.role().getKeyPermissionCount() + keys.sizeBytes();
     }
 
     /** In byte order. */

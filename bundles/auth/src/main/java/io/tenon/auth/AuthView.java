@@ -1,10 +1,11 @@
 package io.tenon.auth;
 
 import com.google.protobuf.ByteString;
-import io.tenon.wire.authpb.Role;
 import io.tenon.wire.authpb.User;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Users and roles at one index, published by the apply loop for all other threads. Immutable, except that a user's permissions are computed on first
@@ -18,21 +19,22 @@ final class AuthView implements AuthData {
     private final Standing standing;
     private final long revision;
     private final Map<ByteString, User> users;
-    private final Map<ByteString, Role> roles;
+    private final Map<ByteString, RoleKeys> roles;
     private final PermissionCache access = new PermissionCache();
 
     /** Whether there is a state here, and whether auth is on. */
     enum Standing { NONE, OFF, ON }
 
-    private AuthView(Standing standing, long revision, Map<ByteString, User> users, Map<ByteString, Role> roles) {
+    private AuthView(Standing standing, long revision, Map<ByteString, User> users, Map<ByteString, RoleKeys> roles) {
         this.standing = standing;
         this.revision = revision;
         this.users = users;
         this.roles = roles;
     }
 
-    static AuthView on(long revision, Map<ByteString, User> users, Map<ByteString, Role> roles) {
-        return new AuthView(Standing.ON, revision, Map.copyOf(users), Map.copyOf(roles));
+    /** Sorted maps are copied in linear time, whatever the hash codes of the names are. */
+    static AuthView on(long revision, SortedMap<ByteString, User> users, SortedMap<ByteString, RoleKeys> roles) {
+        return new AuthView(Standing.ON, revision, new TreeMap<>(users), new TreeMap<>(roles));
     }
 
     /** With auth off, no caller is checked, so the view has no users. */
@@ -55,7 +57,7 @@ final class AuthView implements AuthData {
     }
 
     @Override
-    public Optional<Role> role(ByteString name) {
+    public Optional<RoleKeys> keysOfRole(ByteString name) {
         return Optional.ofNullable(roles.get(name));
     }
 

@@ -14,9 +14,12 @@ final class PermissionTree {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
     private static final int LEFT = 0;
     private static final int RIGHT = 1;
+    /** A node with the array of its children. */
+    private static final int NODE_BYTES = 48;
 
     /** Null without permissions. */
     private final Node root;
+    private final int count;
 
     /** How the tree orders permissions that begin at the same key. */
     enum Order {
@@ -53,6 +56,12 @@ final class PermissionTree {
             top.red = false;
         }
         root = top;
+        count = permissions.size();
+    }
+
+    /** The heap that the tree takes besides its intervals. */
+    long sizeBytes() {
+        return (long) NODE_BYTES * count;
     }
 
     boolean allows(ByteString key, ByteString rangeEnd) {

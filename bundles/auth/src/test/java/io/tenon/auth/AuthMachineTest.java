@@ -206,11 +206,11 @@ class AuthMachineTest {
     @Test
     void adjacentPermissionsAreMerged() {
         KeyIntervals.Builder parts = new KeyIntervals.Builder();
-        parts.add(bytes("b"), bytes("d"));
-        parts.add(bytes("d"), bytes("f"));
-        parts.add(bytes("a"), ByteString.EMPTY);
-        parts.add(bytes("x"), ByteString.copyFrom(new byte[] {0}));
-        parts.add(bytes("y"), bytes("z"));
+        parts.add(KeyIntervals.interval(bytes("b"), bytes("d")));
+        parts.add(KeyIntervals.interval(bytes("d"), bytes("f")));
+        parts.add(KeyIntervals.interval(bytes("a"), ByteString.EMPTY));
+        parts.add(KeyIntervals.interval(bytes("x"), ByteString.copyFrom(new byte[] {0})));
+        parts.add(KeyIntervals.interval(bytes("y"), bytes("z")));
         KeyIntervals keyIntervals = parts.build();
         assertTrue(covers(keyIntervals, bytes("b"), bytes("f")));
         assertTrue(covers(keyIntervals, bytes("a"), ByteString.EMPTY));

@@ -2,8 +2,10 @@ package io.tenon.auth;
 
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenon.testkit.Allocations;
 import io.tenon.wire.authpb.Permission;
 import io.tenon.wire.authpb.Role;
 import io.tenon.wire.authpb.User;
@@ -12,13 +14,12 @@ import org.junit.jupiter.api.Test;
 
 class PermissionCacheTest {
     private static final ByteString SHARED = ByteString.copyFromUtf8("shared");
-    private static final int KEY_BYTES = 100_000;
 
     private final AuthState state = new AuthState();
 
     @BeforeEach
     void addRole() {
-        state.put(Role.newBuilder().setName(SHARED).addKeyPermission(Permission.newBuilder().setKey(ByteString.copyFrom(new byte[KEY_BYTES]))).build());
+        state.put(Role.newBuilder().setName(SHARED).addKeyPermission(Permission.newBuilder().setKey(SHARED)).build());
     }
 
     private static User user(String name, String ownRole) {
@@ -33,9 +34,21 @@ class PermissionCacheTest {
     @Test
     void cacheIsLimitedByBytes() {
         AuthData.RangePermissions first = state.access(user("a", "own"));
-        for (int other = 0; other < PermissionCache.MAX_BYTES / KEY_BYTES; other++) {
+        for (int other = 0; other < PermissionCache.MAX_BYTES / 256; other++) {
             state.access(user("u" + other, "own" + other));
         }
         assertNotSame(first, state.access(user("a", "own")));
+    }
+
+    @Test
+    void usersShareTheIntervalsOfALargeRole() {
+        Role.Builder large = Role.newBuilder().setName(SHARED);
+        for (int key = 0; key < 10_000; key++) {
+            large.addKeyPermission(Permission.newBuilder().setPermType(Permission.Type.READWRITE).setKey(ByteString.copyFromUtf8("k" + key)));
+        }
+        state.put(large.build());
+        int[] tenant = {0};
+        Allocations.assertBelow(10_000, () -> assertTrue(state.access(user("u", "own" + tenant[0]++)).read()
+                .covers(ByteString.copyFromUtf8("k7"), ByteString.EMPTY, PermissionTree.Order.BY_BEGIN)));
     }
 }

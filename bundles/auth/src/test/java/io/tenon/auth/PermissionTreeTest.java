@@ -45,7 +45,7 @@ class PermissionTreeTest {
     private static KeyIntervals granted(String permissions) {
         KeyIntervals.Builder builder = new KeyIntervals.Builder();
         for (String permission : permissions.split(" ", -1)) {
-            builder.add(key(permission.charAt(0)), ByteString.copyFromUtf8(permission.substring(1).replace('*', '\0')));
+            builder.add(KeyIntervals.interval(key(permission.charAt(0)), ByteString.copyFromUtf8(permission.substring(1).replace('*', '\0'))));
         }
         return builder.build();
     }
