@@ -1,6 +1,7 @@
 package io.tenon.metrics;
 
 import io.tenon.api.LogPace;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.status.BundleFaults;
 import java.io.ByteArrayOutputStream;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.zip.GZIPOutputStream;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -40,6 +42,7 @@ public final class MetricsHandler extends Handler.Abstract {
     private final List<MetricSource> sources = new CopyOnWriteArrayList<>();
     private final List<AddedSource> added = new CopyOnWriteArrayList<>();
     private final LogPace pace = new LogPace();
+    private final UnsentPages unsent = new UnsentPages(HeapBudget.JSON_RESPONSES.bytes() / 4);
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void bindSource(MetricSource source) {
@@ -63,7 +66,8 @@ public final class MetricsHandler extends Handler.Abstract {
             response.getHeaders().put(HttpHeader.CONTENT_ENCODING, GZIP);
             text = compressed(text);
         }
-        response.write(true, ByteBuffer.wrap(text), callback);
+        EndPoint connection = request.getConnectionMetaData().getConnection().getEndPoint();
+        response.write(true, ByteBuffer.wrap(text), Callback.from(unsent.add(text.length, connection::close), callback));
         return true;
     }
 
