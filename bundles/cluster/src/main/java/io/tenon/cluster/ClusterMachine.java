@@ -325,12 +325,12 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
     @Override
     public ByteString snapshotData() {
         V2Port tree = ports.orElseThrow().v2();
-        return ByteString.copyFromUtf8(V2StoreJson.write(state.membership(), tree.index(), tree.snapshotNodes()));
+        return V2StoreJson.write(state.membership(), tree.index(), tree.snapshotNodes());
     }
 
     @Override
     public ByteString snapshotDataWithoutV2Keys() {
-        return ByteString.copyFromUtf8(V2StoreJson.write(state.membership(), ports.orElseThrow().v2().index(), new TreeMap<>()));
+        return V2StoreJson.write(state.membership(), ports.orElseThrow().v2().index(), new TreeMap<>());
     }
 
     @Override

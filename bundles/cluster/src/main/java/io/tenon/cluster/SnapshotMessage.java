@@ -38,6 +38,6 @@ public final class SnapshotMessage {
     }
 
     private static ByteString write(Membership membership) {
-        return ByteString.copyFromUtf8(V2StoreJson.write(membership, 0, new TreeMap<>()));
+        return V2StoreJson.write(membership, 0, new TreeMap<>());
     }
 }

@@ -1,5 +1,6 @@
 package io.tenon.cluster;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
@@ -56,7 +57,7 @@ final class V2StoreJson {
      * @param treeIndex 0 if that API was never used
      * @param others    as {@link io.tenon.spi.state.V2Port#snapshotNodes} gives them
      */
-    static String write(Membership membership, long treeIndex, SortedMap<String, String> others) {
+    static ByteString write(Membership membership, long treeIndex, SortedMap<String, ByteString> others) {
         V2StoreJson store = of(membership);
         if (treeIndex > store.currentIndex || !others.isEmpty()) {
             store.goOnFrom(treeIndex);
@@ -108,14 +109,20 @@ final class V2StoreJson {
         events.add(event.append(",\"createdIndex\":").append(currentIndex).append("}}").toString());
     }
 
-    private String text(SortedMap<String, String> others) {
+    /** The result refers to the texts of the other nodes, and does not copy them. */
+    private ByteString text(SortedMap<String, ByteString> others) {
+        List<ByteString> parts = new ArrayList<>();
         StringBuilder out = new StringBuilder("{\"Root\":");
         others.keySet().forEach(root.children::remove);
         append(out, root);
         if (!others.isEmpty()) {
             // Their names follow 0, the one remaining child, or 1, which remains if they do not have it.
             out.setLength(out.length() - "}}".length());
-            others.forEach((name, json) -> MemberJson.appendText(out.append(','), name).append(':').append(json));
+            others.forEach((name, json) -> {
+                parts.add(ByteString.copyFromUtf8(MemberJson.appendText(out.append(','), name).append(':').toString()));
+                parts.add(json);
+                out.setLength(0);
+            });
             out.append("}}");
         }
         appendHistory(out.append(",\"WatcherHub\":{\"EventHistory\":{\"Queue\":{\"Events\":["));
@@ -124,7 +131,8 @@ final class V2StoreJson {
         out.append(",\"setsFail\":0,\"deleteSuccess\":0,\"deleteFail\":0,\"updateSuccess\":0,\"updateFail\":0,\"createSuccess\":");
         out.append(creates).append(",\"createFail\":0,\"compareAndSwapSuccess\":0,\"compareAndSwapFail\":0,\"compareAndDeleteSuccess\":0");
         out.append(",\"compareAndDeleteFail\":0,\"expireCount\":0,\"watchers\":0},\"CurrentVersion\":2}");
-        return out.toString();
+        parts.add(ByteString.copyFromUtf8(out.toString()));
+        return ByteString.copyFrom(parts);
     }
 
     /** The newest events in a ring of fixed capacity, with null in every place that was never used. */

@@ -2,6 +2,7 @@ package io.tenon.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.JsonFields;
 import java.util.List;
@@ -17,12 +18,12 @@ class V2StoreJsonTest {
 
     @Test
     void jsonEqualsThatOfEtcd() {
-        assertEquals(normal(ClusterFixture.resource("v2store.json")), normal(V2StoreJson.write(THREE, 0, new TreeMap<>())));
+        assertEquals(normal(ClusterFixture.resource("v2store.json")), normal(V2StoreJson.write(THREE, 0, new TreeMap<>()).toStringUtf8()));
     }
 
     @Test
     void removedMembersAreFilesWithoutValue() {
-        String text = V2StoreJson.write(Membership.NONE.withRemoved(0x48db18de8b4e0930L), 0, new TreeMap<>());
+        String text = V2StoreJson.write(Membership.NONE.withRemoved(0x48db18de8b4e0930L), 0, new TreeMap<>()).toStringUtf8();
         JsonFields node = JsonFields.parse(text).object("Root").orElseThrow();
         for (String name : List.of("0", "removed_members", "48db18de8b4e0930")) {
             node = node.object("Children").orElseThrow().object(name).orElseThrow();
@@ -38,7 +39,7 @@ class V2StoreJsonTest {
         for (long id = 1; id <= 1500; id++) {
             many = many.withRemoved(id);
         }
-        JsonFields history = JsonFields.parse(V2StoreJson.write(many, 0, new TreeMap<>())).object("WatcherHub").orElseThrow()
+        JsonFields history = JsonFields.parse(V2StoreJson.write(many, 0, new TreeMap<>()).toStringUtf8()).object("WatcherHub").orElseThrow()
                 .object("EventHistory").orElseThrow();
         assertEquals(501, history.unsigned("StartIndex"));
         assertEquals(1500, history.unsigned("LastIndex"));
@@ -47,7 +48,8 @@ class V2StoreJsonTest {
 
     @Test
     void v2KeysAreIncluded() {
-        String text = V2StoreJson.write(THREE, 40, new TreeMap<>(Map.of("1", "{\"Path\":\"/1\"}", "2", "{\"Path\":\"/2\"}")));
+        String text = V2StoreJson.write(THREE, 40, new TreeMap<>(Map.of("1", ByteString.copyFromUtf8("{\"Path\":\"/1\"}"),
+                "2", ByteString.copyFromUtf8("{\"Path\":\"/2\"}")))).toStringUtf8();
         JsonFields store = JsonFields.parse(text);
         JsonFields children = store.object("Root").orElseThrow().object("Children").orElseThrow();
         assertEquals(List.of("0", "1", "2"), children.names());

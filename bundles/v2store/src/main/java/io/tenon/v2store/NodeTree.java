@@ -3,7 +3,9 @@ package io.tenon.v2store;
 import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.v2.V2Error;
 import io.tenon.api.v2.V2Event;
+import io.tenon.api.v2.V2LargeAnswer;
 import io.tenon.api.v2.V2Node;
+import io.tenon.api.v2.V2Result;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -33,7 +35,9 @@ final class NodeTree {
     private long index;
     /** Written by the apply loop, read by any thread. */
     private volatile long bytes;
-    private int longPaths;
+    /** The text of the nodes with short paths in a snapshot's message. Written by the apply loop, read by any thread. */
+    private volatile long shortPathTextBytes;
+    private long longPathTextBytes;
 
     /** Written out, because the JVM would have to make the classes of a composed comparator at each start. */
     private static int compareExpiry(StoreNode one, StoreNode other) {
@@ -91,7 +95,8 @@ final class NodeTree {
     void clear() {
         root = emptyRoot();
         bytes = 0;
-        longPaths = 0;
+        shortPathTextBytes = 0;
+        longPathTextBytes = 0;
         expiring.clear();
         index = 0;
     }
@@ -105,9 +110,21 @@ final class NodeTree {
         return bytes;
     }
 
+    /** An upper bound for the text of these nodes in a snapshot's message. Thread-safe for the short paths. */
+    long textBytes(StoreJson.Scope scope) {
+        return switch (scope) {
+            case EVERYTHING -> shortPathTextBytes + longPathTextBytes;
+            case SHORT_PATHS -> shortPathTextBytes;
+        };
+    }
+
     private void count(StoreNode node, int sign) {
-        bytes += sign * (NODE_BYTES + (node.hasLongPath() ? node.name().length() : node.pathBytes()) + node.value.length());
-        longPaths += node.hasLongPath() ? sign : 0;
+        bytes += sign * (NODE_BYTES + node.stringBytes());
+        if (node.hasLongPath()) {
+            longPathTextBytes += sign * StoreJson.sizeBytes(node);
+        } else {
+            shortPathTextBytes += sign * StoreJson.sizeBytes(node);
+        }
     }
 
     void index(long now) {
@@ -128,8 +145,8 @@ final class NodeTree {
     }
 
     /** Whether a node has a path that it does not keep. The text of such nodes, which has all their paths, may be much larger than the tree. */
-    boolean hasLongPaths() {
-        return longPaths > 0;
+    private boolean hasLongPaths() {
+        return longPathTextBytes > 0;
     }
 
     /**
@@ -153,13 +170,17 @@ final class NodeTree {
         }
     }
 
-    /** @param levels below the node that the answer has */
-    V2Event get(String path, int levels) {
+    /**
+     * @param levels   below the node that the answer has
+     * @param maxBytes the memory that the caller has for the answer; a larger one is not made
+     */
+    V2Result get(String path, int levels, long maxBytes) {
         StoreNode node = find(NodePaths.clean(path));
-        if (hasLongPaths() && (node.textBytes(levels) > MOST_ANSWER_BYTES || levels > MOST_ANSWER_LEVELS && node.depth() > MOST_ANSWER_LEVELS)) {
+        long answerBytes = node.textBytes(levels);
+        if (hasLongPaths() && (answerBytes > MOST_ANSWER_BYTES || levels > MOST_ANSWER_LEVELS && node.depth() > MOST_ANSWER_LEVELS)) {
             throw refusal(V2Error.INTERNAL, "the answer is too large, ask for a part of the directory");
         }
-        return new V2Event("get", node.seen(levels), Optional.empty(), index);
+        return answerBytes > maxBytes ? new V2LargeAnswer(answerBytes, index) : new V2Event("get", node.seen(levels), Optional.empty(), index);
     }
 
     /** Creates a node; refused if it exists. */

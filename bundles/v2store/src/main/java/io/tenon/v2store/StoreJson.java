@@ -8,14 +8,17 @@ import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
-import io.tenon.api.cluster.MemberJson;
+import com.google.protobuf.ByteString;
+import io.tenon.api.text.JsonStrings;
 import io.tenon.api.v2.V2Node;
 import java.io.IOException;
-import java.io.StringReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,8 +29,13 @@ final class StoreJson {
     private static final String NO_TIME = "0001-01-01T00:00:00Z";
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final String MEMBERSHIP = "0";
+    private static final String INDEX = "CurrentIndex";
+    private static final String MALFORMED = "the v2 store is malformed JSON, or is nested too deeply";
     /** Two levels for each part of a path: more than members of etcd accept, and no more than the stack of a loop holds. */
     private static final int MAX_DEPTH = 100_000;
+    private static final int CHUNK_CHARS = 32 << 10;
+    /** The names and the punctuation of a node's fields, with the longest numbers and the longest time. */
+    private static final int FIELDS_BYTES = 162;
 
     private StoreJson() {
     }
@@ -35,28 +43,66 @@ final class StoreJson {
     /** Which nodes are written. */
     enum Scope { EVERYTHING, SHORT_PATHS }
 
-    static String write(StoreNode node, Scope scope) {
-        StringBuilder out = new StringBuilder();
-        append(out, node, scope);
-        return out.toString();
+    /** The text is encoded in chunks while it is written, so it is in memory only once. */
+    static ByteString write(StoreNode node, Scope scope) {
+        ChunkWriter writer = new ChunkWriter(scope);
+        writer.append(node);
+        writer.endChunk();
+        return ByteString.copyFrom(writer.chunks);
     }
 
-    private static void append(StringBuilder out, StoreNode node, Scope scope) {
-        MemberJson.appendText(out.append("{\"Path\":"), node.path());
-        out.append(",\"CreatedIndex\":").append(node.created).append(",\"ModifiedIndex\":").append(node.modified);
-        MemberJson.appendText(out.append(",\"ExpireTime\":\"").append(time(node.expireNanos)).append("\",\"Value\":"), node.value);
-        out.append(",\"Children\":");
-        if (!node.isDirectory()) {
-            out.append("null}");
-            return;
+    /** An upper bound for the text of a node in its directory, without its children. */
+    static long sizeBytes(StoreNode node) {
+        return FIELDS_BYTES + JsonStrings.GO.sizeBytes(node.name()) + node.escapedPathBytes() + JsonStrings.GO.sizeBytes(node.value);
+    }
+
+    private static final class ChunkWriter {
+        private final List<ByteString> chunks = new ArrayList<>();
+        private final StringBuilder out = new StringBuilder();
+        private final Scope scope;
+
+        ChunkWriter(Scope scope) {
+            this.scope = scope;
         }
-        out.append('{');
-        List<StoreNode> children = node.children().stream().filter(child -> scope == Scope.EVERYTHING || !child.hasLongPath()).toList();
-        for (int i = 0; i < children.size(); i++) {
-            MemberJson.appendText(i == 0 ? out : out.append(','), children.get(i).name()).append(':');
-            append(out, children.get(i), scope);
+
+        void append(StoreNode node) {
+            out.append("{\"Path\":");
+            appendText(node.path());
+            out.append(",\"CreatedIndex\":").append(node.created).append(",\"ModifiedIndex\":").append(node.modified);
+            out.append(",\"ExpireTime\":\"").append(time(node.expireNanos)).append("\",\"Value\":");
+            appendText(node.value);
+            out.append(",\"Children\":");
+            if (!node.isDirectory()) {
+                out.append("null}");
+                return;
+            }
+            out.append('{');
+            String separator = "";
+            for (StoreNode child : node.children()) {
+                if (scope == Scope.EVERYTHING || !child.hasLongPath()) {
+                    out.append(separator);
+                    appendText(child.name());
+                    out.append(':');
+                    append(child);
+                    separator = ",";
+                }
+            }
+            out.append("}}");
         }
-        out.append("}}");
+
+        private void appendText(String text) {
+            int at = JsonStrings.GO.appendPart(out.append('"'), text, 0, CHUNK_CHARS);
+            while (at < text.length()) {
+                endChunk();
+                at = JsonStrings.GO.appendPart(out, text, at, CHUNK_CHARS);
+            }
+            out.append('"');
+        }
+
+        void endChunk() {
+            chunks.add(ByteString.copyFromUtf8(out.toString()));
+            out.setLength(0);
+        }
     }
 
     /** As Go writes it: without trailing zeros in the fraction of the second. */
@@ -74,29 +120,59 @@ final class StoreJson {
      * Reads a store: every node but the root, directories before their nodes.
      *
      * @param members gets the nodes of the membership, {@code /0} among them
-     * @return the store's index
      * @throws IllegalArgumentException if the text is no store
      */
-    static long read(String json, Consumer<NodeRowCodec.Row> nodes, Consumer<NodeRowCodec.Row> members) {
+    static void read(ByteString json, Consumer<NodeRowCodec.Row> nodes, Consumer<NodeRowCodec.Row> members) {
         JsonObject store = parse(json);
         JsonObject root = store.has("Root") ? object(store.get("Root")) : new JsonObject();
         children(root).forEach((name, child) -> node(object(child), name.equals(MEMBERSHIP) ? members : nodes));
-        return number(store, "CurrentIndex");
+    }
+
+    /**
+     * Reads only the index of a store, and keeps none of its text.
+     *
+     * @throws IllegalArgumentException if the text is no store
+     */
+    static long readIndex(ByteString json) {
+        JsonObject store = new JsonObject();
+        try (JsonReader reader = reader(json)) {
+            reader.beginObject();
+            while (reader.hasNext()) {
+                if (reader.nextName().equals(INDEX)) {
+                    store.add(INDEX, JsonParser.parseReader(reader));
+                } else {
+                    reader.skipValue();
+                }
+            }
+            reader.endObject();
+            requireEnd(reader);
+        } catch (IOException | JsonParseException | IllegalStateException malformed) {
+            throw new IllegalArgumentException(MALFORMED, malformed);
+        }
+        return number(store, INDEX);
+    }
+
+    private static JsonReader reader(ByteString json) {
+        JsonReader reader = new JsonReader(new InputStreamReader(json.newInput(), StandardCharsets.UTF_8));
+        reader.setStrictness(Strictness.STRICT);
+        reader.setNestingLimit(MAX_DEPTH);
+        return reader;
+    }
+
+    private static void requireEnd(JsonReader reader) throws IOException {
+        if (reader.peek() != JsonToken.END_DOCUMENT) {
+            throw new IOException("text follows the object");
+        }
     }
 
     /** The names are keys of users, so their case matters and paths may be deep: {@code JsonFields} does not fit. */
-    private static JsonObject parse(String json) {
-        JsonReader reader = new JsonReader(new StringReader(json));
-        reader.setStrictness(Strictness.STRICT);
-        reader.setNestingLimit(MAX_DEPTH);
-        try {
+    private static JsonObject parse(ByteString json) {
+        try (JsonReader reader = reader(json)) {
             JsonObject store = object(JsonParser.parseReader(reader));
-            if (reader.peek() != JsonToken.END_DOCUMENT) {
-                throw new IOException("text follows the object");
-            }
+            requireEnd(reader);
             return store;
         } catch (IOException | JsonParseException malformed) {
-            throw new IllegalArgumentException("the v2 store is malformed JSON, or is nested too deeply", malformed);
+            throw new IllegalArgumentException(MALFORMED, malformed);
         }
     }
 

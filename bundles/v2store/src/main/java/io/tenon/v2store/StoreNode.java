@@ -1,5 +1,6 @@
 package io.tenon.v2store;
 
+import io.tenon.api.text.JsonStrings;
 import io.tenon.api.v2.V2Node;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -23,6 +24,7 @@ final class StoreNode {
 
     /** Names and numbers of a node as text. */
     private static final long FIELDS_BYTES = 150;
+    private static final char LAST_OF_LATIN_1 = 0xff;
 
     final V2Node.Kind kind;
     final long created;
@@ -37,6 +39,7 @@ final class StoreNode {
     /** Null if it is long. */
     private String path;
     private int pathBytes;
+    private int escapedPathBytes;
     private int level;
     /** Of the row of a node with a long path; null until it is needed. */
     private byte[] longKey;
@@ -76,6 +79,26 @@ final class StoreNode {
     /** Length of the path in UTF-8. */
     int pathBytes() {
         return pathBytes;
+    }
+
+    /** Length of the path in JSON. */
+    int escapedPathBytes() {
+        return escapedPathBytes;
+    }
+
+    /** The heap that the name, the path and the value take. */
+    long stringBytes() {
+        return heapBytes(name) + (path == null ? 0 : heapBytes(path)) + heapBytes(value);
+    }
+
+    /** One character beyond Latin-1 makes the JVM use two bytes for each. */
+    private static long heapBytes(String text) {
+        for (int at = 0; at < text.length(); at++) {
+            if (text.charAt(at) > LAST_OF_LATIN_1) {
+                return 2L * text.length();
+            }
+        }
+        return text.length();
     }
 
     boolean hasLongPath() {
@@ -143,6 +166,7 @@ final class StoreNode {
         child.parent = this;
         child.level = level + 1;
         child.pathBytes = pathBytes + 1 + child.name.getBytes(StandardCharsets.UTF_8).length;
+        child.escapedPathBytes = escapedPathBytes + 1 + Math.toIntExact(JsonStrings.GO.sizeBytes(child.name));
         child.path = child.pathBytes > MOST_KEPT_BYTES ? null : NodePaths.child(path, child.name);
     }
 
@@ -167,12 +191,12 @@ final class StoreNode {
         return new V2Node(path(), isDirectory() ? Optional.empty() : Optional.of(value), kind, expiration(), below, modified, created);
     }
 
-    /** Approximate size of the text for this node and those in {@code levels} levels below it, each of which has its whole path. */
+    /** Approximate size of {@link #seen(int)}, in which each node has its whole path. Allocates nothing for a node. */
     long textBytes(int levels) {
         long bytes = FIELDS_BYTES + pathBytes + value.length();
-        if (levels > 0) {
-            for (StoreNode child : children()) {
-                bytes += child.textBytes(levels - 1);
+        if (levels > 0 && children != null) {
+            for (StoreNode child : children.values()) {
+                bytes += child.isHidden() ? 0 : child.textBytes(levels - 1);
             }
         }
         return bytes;

@@ -1,6 +1,7 @@
 package io.tenon.v2store;
 
 import io.tenon.api.Refusals;
+import io.tenon.api.answer.AnswerMemory;
 import io.tenon.api.v2.V2Event;
 import io.tenon.api.v2.V2Node;
 import io.tenon.api.v2.V2Result;
@@ -8,6 +9,7 @@ import io.tenon.api.v2.V2Tree.Depth;
 import io.tenon.v2store.NodeTree.V2StoreException;
 import io.tenon.wire.etcdserverpb.EmptyResponse;
 import io.tenon.wire.etcdserverpb.Request;
+import java.util.function.Supplier;
 
 /** Applies the requests of the v2 API, counts them and informs watchers. Owned by the apply loop. */
 final class V2Applier {
@@ -34,24 +36,33 @@ final class V2Applier {
             return EmptyResponse.getDefaultInstance();
         }
         Action action = Action.of(request).orElseThrow(Refusals.UNKNOWN_METHOD::asException);
+        boolean refreshed = request.getRefresh() && action != Action.CREATE;
+        V2Result result = counted(action, () -> run(action, request, changes, answer));
+        if (result instanceof V2Event event && action != Action.GET && !refreshed) {
+            watcherHub.add(event);
+        }
+        return result;
+    }
+
+    /** A large answer counts when it is read again. */
+    private V2Result counted(Action action, Supplier<V2Result> work) {
         try {
-            V2Event event = run(action, request, changes, answer);
-            counts.done(action);
-            boolean refreshed = request.getRefresh() && action != Action.CREATE;
-            if (action != Action.GET && !refreshed) {
-                watcherHub.add(event);
+            V2Result result = work.get();
+            if (result instanceof V2Event) {
+                counts.done(action);
             }
-            return event;
+            return result;
         } catch (V2StoreException storeException) {
             counts.failed(action);
             return storeException.error();
         }
     }
 
-    private V2Event run(Action action, Request request, NodeTree.Changes changes, Answer answer) {
+    private V2Result run(Action action, Request request, NodeTree.Changes changes, Answer answer) {
         String path = request.getPath();
         return switch (action) {
-            case GET -> tree.get(path, answer == Answer.UNWANTED ? 0 : levels(request.getRecursive() ? Depth.EVERYTHING : Depth.CHILDREN));
+            case GET -> answer == Answer.UNWANTED ? tree.get(path, 0, Long.MAX_VALUE)
+                    : tree.get(path, levels(request.getRecursive() ? Depth.EVERYTHING : Depth.CHILDREN), AnswerMemory.FREE_BYTES);
             case CREATE -> request.getMethod().equals("POST") ? tree.createInOrder(path, content(request), changes)
                     : tree.create(path, content(request), changes);
             case SET -> tree.set(path, content(request), changes);
@@ -63,15 +74,8 @@ final class V2Applier {
     }
 
     /** Reads this member's tree. */
-    V2Result read(String path, Depth depth) {
-        try {
-            V2Event found = tree.get(path, levels(depth));
-            counts.done(Action.GET);
-            return found;
-        } catch (V2StoreException storeException) {
-            counts.failed(Action.GET);
-            return storeException.error();
-        }
+    V2Result read(String path, Depth depth, long maxBytes) {
+        return counted(Action.GET, () -> tree.get(path, levels(depth), maxBytes));
     }
 
     private static int levels(Depth depth) {

@@ -32,7 +32,8 @@ abstract class V2Calls implements V2Tree {
     /** The etcd release whose rules the cluster applies; the strictest until the first tick. */
     volatile Compat release = Compat.V3_7;
     private final V2Tree slot;
-    private final RequestLimits limits = new RequestLimits(tree::bytes, HeapBudget.V2_STORE.bytes());
+    private final RequestLimits limits =
+            new RequestLimits(() -> Math.max(tree.bytes(), tree.textBytes(StoreJson.Scope.SHORT_PATHS)), HeapBudget.V2_STORE.bytes());
     /** The tree belongs to another version of this bundle. Owned by the apply loop. */
     private boolean retired;
 
@@ -44,12 +45,12 @@ abstract class V2Calls implements V2Tree {
     }
 
     @Override
-    public void read(String path, Depth depth, Reply<V2Result> reply) {
+    public void read(String path, Depth depth, long maxBytes, Reply<V2Result> reply) {
         boolean taken = proposals.onApplyLoop(() -> {
             if (retired) {
-                slot.read(path, depth, reply);
+                slot.read(path, depth, maxBytes, reply);
             } else {
-                reply.accept(applier.read(path, depth));
+                reply.accept(applier.read(path, depth, maxBytes));
             }
         });
         if (!taken) {
@@ -99,7 +100,7 @@ abstract class V2Calls implements V2Tree {
         watcherHub.end(Refusals.WATCH_CANCELED);
     }
 
-    /** Limits for requests that this member logs. Every member has the tree in its heap, and walks it recursively. Thread-safe. */
+    /** Limits for requests that this member logs. Every member has the tree and its text for a snapshot in its heap, and walks it recursively. Thread-safe. */
     private record RequestLimits(LongSupplier treeBytes, long mostBytes) {
         static final int MOST_PATH_BYTES = 4096;
         static final int MOST_LEVELS = 100;

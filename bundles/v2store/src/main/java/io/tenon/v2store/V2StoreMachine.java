@@ -53,7 +53,8 @@ import org.slf4j.event.Level;
 public final class V2StoreMachine extends V2Calls implements StateMachine, SnapshotFollower, V2Port, MetricSource {
     private static final Logger LOG = LoggerFactory.getLogger(V2StoreMachine.class);
     private static final int HANDOVER_FORMAT = 1;
-    private static final long MOST_TEXT_BYTES = HeapBudget.V2_STORE.bytes() / 4;
+    /** Above the limit for requests, because those that are under way when the tree reaches it are still applied. */
+    private static final long MAX_TEXT_BYTES = HeapBudget.V2_STORE.bytes() + HeapBudget.PROPOSALS.bytes();
     private static final String MEMBERSHIP = "/0/";
     private static final Pattern ATTRIBUTES = Pattern.compile("/0/members/[0-9a-fA-F]{1,16}/attributes");
     private static final long SYNC_NANOS = Duration.ofMillis(500).toNanos();
@@ -130,6 +131,11 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
         return tree.bytes();
     }
 
+    @Override
+    public long reservedHeapBytes() {
+        return snapshotBytes();
+    }
+
     /** Rows that are neither the index nor a node belong to other machines. */
     private void load(byte[] key, byte[] value) {
         if (Arrays.equals(key, NodeRowCodec.INDEX_KEY)) {
@@ -159,12 +165,13 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
             past = context.ports().membership().replay(Map.of());
             return;
         }
-        List<NodeRowCodec.Row> nodes = new ArrayList<>();
-        Map<String, String> members = new HashMap<>();
-        long index = StoreJson.read(data.toStringUtf8(), nodes::add, member -> members.put(member.path(), member.node().value));
+        long index = StoreJson.readIndex(data);
         if (Long.compareUnsigned(index, tree.index()) <= 0) {
             return;
         }
+        List<NodeRowCodec.Row> nodes = new ArrayList<>();
+        Map<String, String> members = new HashMap<>();
+        StoreJson.read(data, nodes::add, member -> members.put(member.path(), member.node().value));
         NodeTree.Changes changes = rows.changes(context);
         tree.root().children().forEach(space -> remove(space, changes));
         tree.clear();
@@ -275,24 +282,34 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
         index(context, tree.index() + changes);
     }
 
+    /** Only members of etcd read this text; Tenon's have the rows. */
     @Override
-    public SortedMap<String, String> snapshotNodes() {
-        SortedMap<String, String> nodes = new TreeMap<>();
-        if (!tree.isEmpty()) {
-            StoreJson.Scope scope = snapshotScope();
+    public SortedMap<String, ByteString> snapshotNodes() {
+        SortedMap<String, ByteString> nodes = new TreeMap<>();
+        StoreJson.Scope scope = snapshotScope();
+        if (scope != StoreJson.Scope.EVERYTHING) {
+            LOG.warn("the message of a snapshot leaves out {}: their text needs a heap of {} MiB (TENON_HEAP)",
+                    fitsSnapshot() ? "the keys of the v2 API with paths of more than " + StoreNode.MOST_KEPT_BYTES + " bytes" : "all keys of the v2 API",
+                    Math.ceilDiv(HeapBudget.V2_STORE.heapBytesFor(tree.textBytes(StoreJson.Scope.EVERYTHING)), 1 << 20));
+        }
+        if (!tree.isEmpty() && fitsSnapshot()) {
             tree.root().children().forEach(space -> nodes.put(space.name(), StoreJson.write(space, scope)));
         }
         return nodes;
     }
 
-    /** Only members of etcd read this text; Tenon's have the rows. Where it would end the node, they have to do without some nodes. */
     private StoreJson.Scope snapshotScope() {
-        if (!tree.hasLongPaths() || tree.root().textBytes(Integer.MAX_VALUE) <= MOST_TEXT_BYTES) {
-            return StoreJson.Scope.EVERYTHING;
-        }
-        LOG.warn("the message of a snapshot leaves out keys of the v2 API with paths of more than {} bytes: its text would take too much memory",
-                StoreNode.MOST_KEPT_BYTES);
-        return StoreJson.Scope.SHORT_PATHS;
+        return tree.textBytes(StoreJson.Scope.EVERYTHING) <= MAX_TEXT_BYTES ? StoreJson.Scope.EVERYTHING : StoreJson.Scope.SHORT_PATHS;
+    }
+
+    @Override
+    public long snapshotBytes() {
+        return fitsSnapshot() ? tree.textBytes(snapshotScope()) : 0;
+    }
+
+    @Override
+    public boolean fitsSnapshot() {
+        return tree.textBytes(StoreJson.Scope.SHORT_PATHS) <= MAX_TEXT_BYTES;
     }
 
     /** Only the leader expires nodes, through the log, by its clock. */

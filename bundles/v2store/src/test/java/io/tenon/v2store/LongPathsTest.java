@@ -109,7 +109,7 @@ class LongPathsTest {
         node.put(LONG + "/a", "one");
         V2StoreNode other = new V2StoreNode(2);
         other.put(LONG + "/old", "gone");
-        other.takeSnapshot("{\"Root\":{\"Path\":\"/\",\"Children\":{\"1\":" + node.machine.snapshotNodes().get("1") + "}},\"CurrentIndex\":4}");
+        other.takeSnapshot("{\"Root\":{\"Path\":\"/\",\"Children\":{\"1\":" + node.snapshotNodes().get("1") + "}},\"CurrentIndex\":4}");
         assertEquals(node.told(), other.restarted().told());
         V2StoreNode next = new V2StoreNode(other.node.saved());
         assertTrue(next.machine.takeOver(other.machine.handOver().orElseThrow(), next.node.ports()));

@@ -63,7 +63,7 @@ class V2StoreMachineTest {
     void newerSnapshotReplacesTree() {
         V2StoreNode node = full();
         String json = "{\"Root\":{\"Path\":\"/\",\"Children\":{\"0\":{\"Path\":\"/0\",\"Children\":{\"x\":{}}},"
-                + node.machine.snapshotNodes().entrySet().stream().map(one -> "\"" + one.getKey() + "\":" + one.getValue())
+                + node.snapshotNodes().entrySet().stream().map(one -> "\"" + one.getKey() + "\":" + one.getValue())
                         .reduce((a, b) -> a + "," + b).orElseThrow()
                 + "}},\"WatcherHub\":{\"EventHistory\":{\"Queue\":{\"Events\":[null,{\"action\":\"set\",\"prevNode\":null}]}}},\"CurrentIndex\":8}";
         V2StoreNode other = new V2StoreNode(2);
@@ -176,10 +176,10 @@ class V2StoreMachineTest {
         Thread loop = Thread.ofPlatform().stackSize(64L << 20).start(() -> {
             V2StoreNode node = new V2StoreNode(0);
             node.put(deep, "far down");
-            V2Event some = (V2Event) node.apply(Request.newBuilder().setMethod("QGET").setPath("/1" + "/x".repeat(4_500)).setRecursive(true).build());
+            V2Event some = (V2Event) node.read("/1" + "/x".repeat(4_500), Long.MAX_VALUE);
             told.add(some.node().nodes().getFirst().key());
             V2StoreNode other = new V2StoreNode(0);
-            other.takeSnapshot("{\"Root\":{\"Path\":\"/\",\"Children\":{\"1\":" + node.machine.snapshotNodes().get("1") + "}},\"CurrentIndex\":1}");
+            other.takeSnapshot("{\"Root\":{\"Path\":\"/\",\"Children\":{\"1\":" + node.snapshotNodes().get("1") + "}},\"CurrentIndex\":1}");
             other.apply(Request.newBuilder().setMethod("DELETE").setPath("/1/x").setRecursive(true).build());
             told.add(other.told());
         });

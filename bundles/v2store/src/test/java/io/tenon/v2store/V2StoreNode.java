@@ -1,14 +1,18 @@
 package io.tenon.v2store;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.v2.V2Result;
 import io.tenon.api.v2.V2Tree;
 import io.tenon.spi.state.RequestKind;
 import io.tenon.testkit.state.ImmediateProposals;
 import io.tenon.testkit.state.MemoryTables;
+import io.tenon.testkit.state.RecordedReply;
 import io.tenon.testkit.state.StateNode;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.Request;
 import java.lang.reflect.Proxy;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A v2 machine on a node in memory. */
@@ -60,6 +64,16 @@ final class V2StoreNode {
 
     /** The index, and the tree as a snapshot has it. */
     String told() {
-        return machine.index() + " " + machine.snapshotNodes();
+        return machine.index() + " " + snapshotNodes();
+    }
+
+    SortedMap<String, String> snapshotNodes() {
+        SortedMap<String, String> texts = new TreeMap<>();
+        machine.snapshotNodes().forEach((name, json) -> texts.put(name, json.toStringUtf8()));
+        return texts;
+    }
+
+    V2Result read(String path, long maxBytes) {
+        return RecordedReply.<V2Result>of(reply -> machine.read(path, V2Tree.Depth.EVERYTHING, maxBytes, reply)).answer();
     }
 }

@@ -1,7 +1,11 @@
 package io.tenon.wal;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.spi.log.LogException;
 import io.tenon.wal.disk.DiskFile;
@@ -82,7 +86,12 @@ final class SnapshotFiles {
         try {
             long syncNanos;
             try (DiskFile file = disk.create(unfinished)) {
-                file.writeFully(encoded.asReadOnlyByteBuffer(), 0);
+                long offset = 0;
+                for (ByteBuffer chunk : encoded.asReadOnlyByteBufferList()) {
+                    int sizeBytes = chunk.remaining();
+                    file.writeFully(chunk, offset);
+                    offset += sizeBytes;
+                }
                 long writtenNanos = nanoClock.getAsLong();
                 file.sync();
                 syncNanos = nanoClock.getAsLong() - writtenNanos;
@@ -98,12 +107,31 @@ final class SnapshotFiles {
     static ByteString encode(Snapshot content) {
         SnapshotMetadata.Builder metadata = SnapshotMetadata.newBuilder().setConfState(RecordMessages.confState(content.confState()))
                 .setIndex(content.index()).setTerm(content.term());
-        io.tenon.wire.raftpb.Snapshot.Builder message = io.tenon.wire.raftpb.Snapshot.newBuilder().setMetadata(metadata);
+        ByteString message = io.tenon.wire.raftpb.Snapshot.newBuilder().setMetadata(metadata).build().toByteString();
         if (!content.data().isEmpty()) {
-            message.setData(content.data());
+            message = field(io.tenon.wire.raftpb.Snapshot.DATA_FIELD_NUMBER, content.data()).concat(message);
         }
-        ByteString data = message.build().toByteString();
-        return snapshot.newBuilder().setCrc(checksum(data)).setData(data).build().toByteString();
+        return snapshot.newBuilder().setCrc(checksum(message)).build().toByteString().concat(field(snapshot.DATA_FIELD_NUMBER, message));
+    }
+
+    /** Encodes a field without a copy of its value, which may have the whole tree of the v2 API. */
+    private static ByteString field(int number, ByteString value) {
+        byte[] prefix = new byte[CodedOutputStream.computeBytesSize(number, value) - value.size()];
+        CodedOutputStream out = CodedOutputStream.newInstance(prefix);
+        try {
+            out.writeTag(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            out.writeUInt32NoTag(value.size());
+        } catch (IOException tooShort) {
+            throw new IllegalStateException("the prefix of field " + number + " has more than " + prefix.length + " bytes", tooShort);
+        }
+        return ByteString.copyFrom(prefix).concat(value);
+    }
+
+    /** The parsed fields refer to these bytes, and do not copy them. */
+    private static CodedInputStream aliasing(ByteString bytes) {
+        CodedInputStream in = bytes.newCodedInput();
+        in.enableAliasing(true);
+        return in;
     }
 
     /** Reads one; empty if it is damaged. */
@@ -123,17 +151,17 @@ final class SnapshotFiles {
         try (DiskFile file = disk.openForReading(path)) {
             ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
             file.readFully(bytes, 0);
-            return ByteString.copyFrom(bytes.flip());
+            return UnsafeByteOperations.unsafeWrap(bytes.array());
         }
     }
 
     static Optional<Snapshot> decode(ByteString file) {
         try {
-            snapshot outer = snapshot.parseFrom(file);
+            snapshot outer = snapshot.parser().parseFrom(aliasing(file));
             if (outer.getCrc() == 0 || outer.getData().isEmpty() || outer.getCrc() != checksum(outer.getData())) {
                 return Optional.empty();
             }
-            io.tenon.wire.raftpb.Snapshot message = io.tenon.wire.raftpb.Snapshot.parseFrom(outer.getData());
+            io.tenon.wire.raftpb.Snapshot message = io.tenon.wire.raftpb.Snapshot.parser().parseFrom(aliasing(outer.getData()));
             SnapshotMetadata metadata = message.getMetadata();
             return Optional.of(new Snapshot(metadata.getIndex(), metadata.getTerm(), RecordMessages.confState(metadata.getConfState()), message.getData()));
         } catch (InvalidProtocolBufferException malformed) {

@@ -26,7 +26,7 @@ final class WalSession implements LogSession {
     private final WalDisk disk;
     private final LogLocation location;
     private final LogIdentity identity;
-    private final LogRecovery recovery;
+    private volatile LogRecovery recovery;
     private final SnapshotFiles snapshots;
     private final Resources resources;
     private final LogWriter writer;
@@ -62,6 +62,12 @@ final class WalSession implements LogSession {
     @Override
     public LogRecovery recovery() {
         return recovery;
+    }
+
+    @Override
+    public void releaseSnapshotData() {
+        recovery = new LogRecovery(recovery.snapshot().withoutData(), recovery.hardState(), recovery.firstIndex(), recovery.lastIndex(), recovery.lastTerm(),
+                recovery.repaired());
     }
 
     @Override

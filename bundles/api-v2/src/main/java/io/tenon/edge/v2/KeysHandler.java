@@ -1,6 +1,7 @@
 package io.tenon.edge.v2;
 
 import io.tenon.api.Slot;
+import io.tenon.api.answer.AnswerMemory;
 import io.tenon.api.call.CallOutcome;
 import io.tenon.api.call.ClientCalls;
 import io.tenon.api.v2.V2Error;
@@ -92,10 +93,17 @@ public final class KeysHandler extends Handler.Abstract implements Graceful {
             waiting.add(client);
             client.start();
             call.end(CallOutcome.answered(0, 0));
-        } else if (asked.isLocal()) {
-            tree.read(asked.logged().getPath(), asked.depth(), call.ending(answer, asked::outcome));
+            return;
+        }
+        var reply = new ReservingKeysRead(tree, asked, (bytes, taker) -> limiter.take(bytes, answer.response(), taker), call.ending(answer, asked::outcome),
+                (event, share) -> {
+                    call.end(asked.outcome(event));
+                    answer.accept(event, share);
+                });
+        if (asked.isLocal()) {
+            tree.read(asked.logged().getPath(), asked.depth(), AnswerMemory.FREE_BYTES, reply);
         } else {
-            tree.propose(asked.forLog(), call.ending(answer, asked::outcome).wantedWhile(call.client()));
+            tree.propose(asked.forLog(), reply.wantedWhile(call.client()));
         }
     }
 

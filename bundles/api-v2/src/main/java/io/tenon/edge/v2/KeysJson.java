@@ -1,20 +1,27 @@
 package io.tenon.edge.v2;
 
 import io.tenon.api.cluster.MemberJson;
+import io.tenon.api.text.JsonStrings;
 import io.tenon.api.v2.V2Error;
 import io.tenon.api.v2.V2Event;
 import io.tenon.api.v2.V2Node;
 import io.tenon.edge.v2.FormParameters.BadRequestException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.Map;
 
-/** Encodes nodes and errors as JSON, exactly like etcd. */
-final class KeysJson {
+/** Encodes nodes and errors as JSON, exactly like etcd. An event is encoded piece by piece, so its text is never in memory at once. Not thread-safe. */
+final class KeysJson implements Iterator<ByteBuffer> {
+    /** A piece ends soon after this length. */
+    static final int PIECE_CHARS = 8 << 10;
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final int MOST_DIGITS = 9;
     /** Fractions of a second have no trailing zeros. */
@@ -42,21 +49,45 @@ final class KeysJson {
 
     private final long nowNanos;
     private final StringBuilder out = new StringBuilder();
-
-    private KeysJson(Instant now) {
-        nowNanos = now.getEpochSecond() * SECOND_NANOS + now.getNano();
-    }
+    /** The steps that remain, the next one first. There are a few for each level of directories. */
+    private final Deque<Runnable> steps = new ArrayDeque<>();
+    /** True if the current node has a field already. */
+    private boolean hasField;
 
     /** @param now start of the remaining time of nodes that expire */
-    static String of(V2Event event, Instant now) {
-        KeysJson json = new KeysJson(now);
-        json.out.append("{\"action\":\"").append(event.action()).append("\",\"node\":");
-        json.append(event.node());
-        event.previous().ifPresent(node -> {
-            json.out.append(",\"prevNode\":");
-            json.append(node);
-        });
-        return json.out.append("}\n").toString();
+    KeysJson(V2Event event, Instant now) {
+        nowNanos = now.getEpochSecond() * SECOND_NANOS + now.getNano();
+        out.append("{\"action\":\"").append(event.action()).append("\",\"node\":");
+        steps.add(() -> append(event.node()));
+        event.previous().ifPresent(node -> steps.add(() -> {
+            out.append(",\"prevNode\":");
+            append(node);
+        }));
+        steps.add(() -> out.append("}\n"));
+    }
+
+    @Override
+    public boolean hasNext() {
+        return !steps.isEmpty();
+    }
+
+    @Override
+    public ByteBuffer next() {
+        do {
+            steps.pop().run();
+        } while (hasNext() && out.length() < PIECE_CHARS);
+        ByteBuffer piece = ByteBuffer.wrap(out.toString().getBytes(StandardCharsets.UTF_8));
+        out.setLength(0);
+        return piece;
+    }
+
+    /** The size of all pieces. It encodes the event, but keeps no piece. */
+    static long sizeBytes(V2Event event, Instant now) {
+        long bytes = 0;
+        for (KeysJson json = new KeysJson(event, now); json.hasNext(); ) {
+            bytes += json.next().remaining();
+        }
+        return bytes;
     }
 
     /** For clients that do not want their own writes returned. */
@@ -73,39 +104,69 @@ final class KeysJson {
         return out.append(",\"index\":").append(error.index()).append("}\n").toString();
     }
 
+    /** Each field but the first begins with a comma, because the text before it may have been sent. */
     private void append(V2Node node) {
         out.append('{');
+        steps.push(() -> {
+            number("modifiedIndex", node.modifiedIndex());
+            number("createdIndex", node.createdIndex());
+            out.append('}');
+        });
+        if (!node.nodes().isEmpty()) {
+            steps.push(() -> {
+                field("nodes").append('[');
+                appendNext(node.nodes().iterator());
+            });
+        }
+        steps.push(() -> {
+            if (node.kind() == V2Node.Kind.DIRECTORY) {
+                field("dir").append("true");
+            }
+            node.expirationNanos().ifPresent(this::appendTime);
+        });
+        node.value().ifPresent(value -> steps.push(() -> text("value", value)));
+        hasField = false;
         String key = outside(node.key());
         if (!key.isEmpty()) {
-            MemberJson.appendText(out.append("\"key\":"), key).append(',');
+            text("key", key);
         }
-        node.value().ifPresent(value -> MemberJson.appendText(out.append("\"value\":"), value).append(','));
-        if (node.kind() == V2Node.Kind.DIRECTORY) {
-            out.append("\"dir\":true,");
-        }
-        node.expirationNanos().ifPresent(this::appendTime);
-        appendAll(node.nodes());
-        number("modifiedIndex", node.modifiedIndex());
-        number("createdIndex", node.createdIndex());
-        out.setCharAt(out.length() - 1, '}');
     }
 
-    private void appendAll(List<V2Node> nodes) {
-        if (!nodes.isEmpty()) {
-            out.append("\"nodes\":[");
-            nodes.forEach(node -> {
-                append(node);
-                out.append(',');
-            });
-            out.setCharAt(out.length() - 1, ']');
-            out.append(',');
+    private void appendNext(Iterator<V2Node> nodes) {
+        steps.push(() -> {
+            hasField = true;
+            out.append(nodes.hasNext() ? ',' : ']');
+            if (nodes.hasNext()) {
+                appendNext(nodes);
+            }
+        });
+        append(nodes.next());
+    }
+
+    private StringBuilder field(String name) {
+        out.append(hasField ? ",\"" : "\"").append(name).append("\":");
+        hasField = true;
+        return out;
+    }
+
+    private void text(String name, String text) {
+        field(name).append('"');
+        appendText(text, 0);
+    }
+
+    private void appendText(String text, int from) {
+        int next = JsonStrings.GO.appendPart(out, text, from, PIECE_CHARS);
+        if (next < text.length()) {
+            steps.push(() -> appendText(text, next));
+        } else {
+            out.append('"');
         }
     }
 
     private void appendTime(long nanos) {
-        out.append("\"expiration\":\"");
+        field("expiration").append('"');
         TIME.formatTo(Instant.ofEpochSecond(Math.floorDiv(nanos, SECOND_NANOS), Math.floorMod(nanos, SECOND_NANOS)), out);
-        out.append("\",");
+        out.append('"');
         long leftNanos = nanos - nowNanos;
         number("ttl", leftNanos / SECOND_NANOS + (leftNanos % SECOND_NANOS > 0 ? 1 : 0));
     }
@@ -113,7 +174,7 @@ final class KeysJson {
     /** Leaves out a field that is 0. */
     private void number(String name, long value) {
         if (value != 0) {
-            out.append('"').append(name).append("\":").append(value).append(',');
+            field(name).append(value);
         }
     }
 

@@ -3,8 +3,10 @@ package io.tenon.edge.v2;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
+import io.tenon.api.answer.AnswerMemory;
 import io.tenon.api.v2.V2Error;
 import io.tenon.api.v2.V2Event;
+import io.tenon.api.v2.V2LargeAnswer;
 import io.tenon.api.v2.V2Result;
 import io.tenon.http.HttpResponses;
 import io.tenon.http.RequestExecutor;
@@ -13,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
@@ -30,14 +33,26 @@ record KeysReply(NodeHeaders node, LargeAnswerLimiter limiter, RequestExecutor e
     /** Actions whose result a client may not want back. */
     private static final Set<String> WRITES = Set.of(CREATE, SET, "update", "compareAndSwap");
 
+    /** Answers with a result for which no memory is reserved yet. */
     @Override
     public void accept(V2Result result) {
         executor.execute(() -> {
             switch (result) {
-                case V2Event event -> limiter.whenMemoryIsFree(event, response, callback, ending -> executor.execute(() -> write(event, ending)), this::refuse);
+                case V2Event event when LargeAnswerLimiter.sizeBytes(event) <= AnswerMemory.FREE_BYTES -> write(event, response, callback);
+                case V2Event event -> limiter.take(LargeAnswerLimiter.sizeBytes(event), response, step(share -> accept(event, share)));
                 case V2Error error -> fail(error);
+                case V2LargeAnswer _ -> callback.failed(new IllegalStateException("a large answer has to be read again"));
             }
         });
+    }
+
+    /** Answers with an event, and releases its share when the answer has ended. */
+    void accept(V2Event event, AnswerMemory.Share share) {
+        Content.Sink touching = (last, piece, written) -> {
+            share.touch();
+            response.write(last, piece, written);
+        };
+        executor.execute(() -> write(event, touching, Callback.from(callback, share::release)));
     }
 
     @Override
@@ -45,12 +60,22 @@ record KeysReply(NodeHeaders node, LargeAnswerLimiter limiter, RequestExecutor e
         executor.execute(() -> fail(errorOf(refusal)));
     }
 
-    private void write(V2Event event, Callback ending) {
+    private void write(V2Event event, Content.Sink sink, Callback ending) {
         boolean created = event.action().equals(CREATE) || event.action().equals(SET) && event.previous().isEmpty();
         response.setStatus(created ? HttpStatus.CREATED_201 : HttpStatus.OK_200);
-        node.tellIndexes(response, event.index());
-        boolean whole = answersNode || !WRITES.contains(event.action());
-        HttpResponses.answer(response, HttpResponses.JSON, whole ? KeysJson.of(event, Instant.now()) : KeysJson.ofAction(event), ending);
+        if (answersNode || !WRITES.contains(event.action())) {
+            beginAnswer(event.index());
+            Instant now = Instant.now();
+            new PieceWriter(new KeysJson(event, now), (last, piece, written) -> {
+                if (!last && !response.isCommitted()) {
+                    response.getHeaders().put(HttpHeader.CONTENT_LENGTH, KeysJson.sizeBytes(event, now));
+                }
+                sink.write(last, piece, written);
+            }, ending).iterate();
+        } else {
+            node.tellIndexes(response, event.index());
+            HttpResponses.answer(response, HttpResponses.JSON, KeysJson.ofAction(event), ending);
+        }
     }
 
     void fail(V2Error found) {
@@ -62,7 +87,7 @@ record KeysReply(NodeHeaders node, LargeAnswerLimiter limiter, RequestExecutor e
     }
 
     /** Sets the headers of an answer whose text comes later. */
-    void beginWaiting(long index) {
+    void beginAnswer(long index) {
         node.tellIndexes(response, index);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, HttpResponses.JSON);
     }

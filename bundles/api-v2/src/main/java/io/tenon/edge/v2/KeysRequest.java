@@ -10,6 +10,7 @@ import io.tenon.api.call.KeyAccess.Use;
 import io.tenon.api.kv.KeyPrefix;
 import io.tenon.api.v2.V2Error;
 import io.tenon.api.v2.V2Event;
+import io.tenon.api.v2.V2LargeAnswer;
 import io.tenon.api.v2.V2Result;
 import io.tenon.api.v2.V2Tree.Depth;
 import io.tenon.api.v2.V2Watch;
@@ -116,6 +117,7 @@ record KeysRequest(Request logged, boolean waits, boolean answersNode) {
     CallOutcome outcome(V2Result result) {
         return switch (result) {
             case V2Event event -> CallOutcome.answered(0, LargeAnswerLimiter.encodedBytes(event.node()));
+            case V2LargeAnswer large -> CallOutcome.answered(0, large.sizeBytes());
             case V2Error error when error.code() == V2Error.KEY_NOT_FOUND && logged.getMethod().equals("GET") -> CallOutcome.answered(0, 0);
             case V2Error error -> CallOutcome.refused(Refusal.of(StatusCode.FAILED_PRECONDITION, "v2 error " + error.code()));
         };

@@ -8,10 +8,9 @@ import io.tenon.api.v2.V2Node;
 import io.tenon.api.v2.V2Tree;
 import io.tenon.api.v2.V2Watch;
 import io.tenon.api.v2.V2Watcher;
+import io.tenon.http.ChunkJoiner;
 import io.tenon.http.DisconnectHandler;
 import io.tenon.http.RequestExecutor;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -82,8 +81,8 @@ final class KeysWatcher implements V2Watcher {
         }
         if (first) {
             executor.execute(() -> {
-                answer.beginWaiting(index);
-                write(BufferUtil.EMPTY_BUFFER, false);
+                answer.beginAnswer(index);
+                writeEmpty(false);
             });
         }
     }
@@ -112,18 +111,13 @@ final class KeysWatcher implements V2Watcher {
         if (last) {
             return;
         }
-        boolean isTooSlow = events.size() == MOST_EVENTS || waitingChars > MOST_CHARS || !answer.limiter().takeEvent(chars(event));
+        boolean isTooSlow = events.size() == MOST_EVENTS || waitingChars > MOST_CHARS || !answer.limiter().takeEvent(event);
         last = !watch.stream() || isTooSlow;
         if (!isTooSlow) {
             events.add(event);
             waitingChars += chars(event);
         }
         writeOn();
-    }
-
-    private void giveBack(long chars) {
-        waitingChars -= chars;
-        answer.limiter().giveBackEvents(chars);
     }
 
     private static long chars(V2Event event) {
@@ -162,8 +156,8 @@ final class KeysWatcher implements V2Watcher {
         if (!over) {
             over = true;
             synchronized (this) {
+                events.forEach(answer.limiter()::giveBackEvent);
                 events.clear();
-                giveBack(waitingChars);
                 last = true;
             }
             executor.execute(() -> {
@@ -185,31 +179,44 @@ final class KeysWatcher implements V2Watcher {
         boolean ends;
         synchronized (this) {
             event = events.poll();
-            if (event != null) {
-                giveBack(chars(event));
-            }
-            ends = last && events.isEmpty();
+            waitingChars -= event == null ? 0 : chars(event);
+            ends = last;
         }
         if (event == null) {
-            write(BufferUtil.EMPTY_BUFFER, ends);
-            return;
+            writeEmpty(ends);
+        } else {
+            write(event);
         }
-        byte[] line = KeysJson.of(event, Instant.now()).getBytes(StandardCharsets.UTF_8);
-        listeners.onEvent.accept(line.length);
-        write(ByteBuffer.wrap(line), ends);
     }
 
-    private void write(ByteBuffer line, boolean ends) {
+    /** The event keeps its memory until it is written. Its pieces make one chunk, because clients of etcd parse each chunk by itself. */
+    private void write(V2Event event) {
+        if (over) {
+            answer.limiter().giveBackEvent(event);
+            return;
+        }
+        Instant now = Instant.now();
+        long sizeBytes = KeysJson.sizeBytes(event, now);
+        listeners.onEvent.accept(Math.toIntExact(sizeBytes));
+        ChunkJoiner.of(answer.response()).ifPresent(joiner -> joiner.joinNext(sizeBytes));
+        new PieceWriter(new KeysJson(event, now), (_, piece, written) -> answer.response().write(false, piece, written),
+                Callback.from(() -> answer.limiter().giveBackEvent(event), afterWrite())).iterate();
+    }
+
+    /** Sends the headers, or the end of the answer. */
+    private void writeEmpty(boolean ends) {
         if (over) {
             return;
         }
         if (ends) {
             over = true;
             settle();
-            answer.response().write(true, line, answer.callback());
-            return;
         }
-        answer.response().write(false, line, Callback.from(this::written, failure -> leave()));
+        answer.response().write(ends, BufferUtil.EMPTY_BUFFER, ends ? answer.callback() : afterWrite());
+    }
+
+    private Callback afterWrite() {
+        return Callback.from(this::written, _ -> leave());
     }
 
     private synchronized void written() {

@@ -1,6 +1,5 @@
 package io.tenon.edge.v2;
 
-import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.answer.AnswerMemory;
@@ -8,14 +7,13 @@ import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.memory.HeapCounter;
 import io.tenon.api.v2.V2Event;
 import io.tenon.api.v2.V2Node;
-import java.util.function.Consumer;
+import java.util.IdentityHashMap;
 import org.eclipse.jetty.server.Response;
-import org.eclipse.jetty.util.Callback;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/** Makes the answers for large directories wait for memory, whose limit all answers of the node share. Only for this bundle. */
+/** Makes large answers wait for memory, whose limit all answers of the node share, and limits unsent events. Only for this bundle. Thread-safe. */
 @Component(service = LargeAnswerLimiter.class)
 public final class LargeAnswerLimiter {
     /** Size of a node's field names, indexes and escapes. */
@@ -23,6 +21,8 @@ public final class LargeAnswerLimiter {
 
     private final AnswerMemory memory;
     private final HeapCounter events = new HeapCounter(HeapBudget.V2_STORE, HeapBudget.V2_STORE.bytes() / 4);
+    /** Guarded by this. */
+    private final IdentityHashMap<V2Event, Integer> watchersByEvent = new IdentityHashMap<>();
 
     @Activate
     public LargeAnswerLimiter(@Reference(target = Slot.TARGET) AnswerMemory memory) {
@@ -30,29 +30,32 @@ public final class LargeAnswerLimiter {
     }
 
     /**
-     * Writes an answer when there is memory for it.
+     * Takes the memory for an answer. The client's connection is closed if it does not read while others wait.
      *
-     * @param then    gets the callback that must complete at the end of the answer; perhaps called later and on another thread
-     * @param refused called if no memory is free in time
+     * @param taker perhaps called later and on another thread
      */
-    void whenMemoryIsFree(V2Event event, Response response, Callback callback, Consumer<Callback> then, Consumer<Refusal> refused) {
-        // The text, and its encoded bytes.
-        long bytes = 2 * encodedBytes(event.node());
-        if (bytes <= AnswerMemory.FREE_BYTES) {
-            then.accept(callback);
-            return;
+    void take(long bytes, Response response, Reply<AnswerMemory.Share> taker) {
+        memory.take(bytes, () -> response.getRequest().getConnectionMetaData().getConnection().getEndPoint().close(), taker);
+    }
+
+    /** Takes memory for an event that a watcher has not written yet; false if there is none. All watchers share one event, so it counts once. */
+    synchronized boolean takeEvent(V2Event event) {
+        if (!watchersByEvent.containsKey(event) && !events.tryTake(sizeBytes(event))) {
+            return false;
         }
-        Runnable cutOff = () -> response.getRequest().getConnectionMetaData().getConnection().getEndPoint().close();
-        memory.take(bytes, cutOff, Reply.of(share -> then.accept(Callback.from(callback, share::release)), refused));
+        watchersByEvent.merge(event, 1, Integer::sum);
+        return true;
     }
 
-    /** Takes memory for an event that a client has not read yet; false if there is none. Thread-safe. */
-    boolean takeEvent(long chars) {
-        return events.tryTake(chars);
+    synchronized void giveBackEvent(V2Event event) {
+        if (watchersByEvent.compute(event, (_, watchers) -> watchers == 1 ? null : watchers - 1) == null) {
+            events.release(sizeBytes(event));
+        }
     }
 
-    void giveBackEvents(long chars) {
-        events.release(chars);
+    /** Estimates the memory that an event keeps until it is written. */
+    static long sizeBytes(V2Event event) {
+        return encodedBytes(event.node()) + event.previous().map(LargeAnswerLimiter::encodedBytes).orElse(0L);
     }
 
     /** Estimates the size of a node and its children in an answer. */

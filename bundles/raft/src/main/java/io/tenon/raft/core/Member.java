@@ -28,6 +28,7 @@ final class Member {
     private Set<ElectionRule> rules = Set.of();
     /** The place of the snapshot that replaced the log last: the configuration holds everything up to there. */
     private long restoredIndex;
+    /** Without data: the node makes that when it sends a snapshot. */
     private Snapshot newestSnapshot;
     private long term;
     private long vote;
@@ -48,7 +49,7 @@ final class Member {
         random = new SplittableRandom(options.seed());
         configuration = Configuration.of(start.confState());
         overtaken = configuration;
-        newestSnapshot = start.snapshot();
+        newestSnapshot = start.snapshot().withoutData();
         term = start.hardState().term();
         vote = start.hardState().vote();
         changeRules(start.rules());
@@ -373,7 +374,7 @@ final class Member {
 
     void snapshotTaken(Snapshot snapshot) {
         if (snapshot.index() > newestSnapshot.index()) {
-            newestSnapshot = snapshot;
+            newestSnapshot = snapshot.withoutData();
         }
     }
 }

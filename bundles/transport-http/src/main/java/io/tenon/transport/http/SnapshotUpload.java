@@ -113,9 +113,9 @@ final class SnapshotUpload {
         underWay.add(transfer);
         try (PeerHttpConnection connection = parts.peerDialer().connect(transfer.dialer, transfer.url)) {
             ChunkedOutput body = connection.post(PATH, headers, transfer::progressed);
-            byte[] message = PeerMessages.encode(snapshot.message(), parts.identity().compat());
-            body.write(ByteBuffer.allocate(Long.BYTES).putLong(message.length).array());
-            body.write(message);
+            var message = PeerMessages.toWire(snapshot.message(), parts.identity().compat());
+            body.write(ByteBuffer.allocate(Long.BYTES).putLong(message.getSerializedSize()).array());
+            message.writeTo(body);
             if (canonical) {
                 snapshot.writeTo(body);
             } else {

@@ -88,9 +88,9 @@ final class SnapshotStreams {
             }
         }).start();
         DataOutputStream out = new DataOutputStream(new FramedOutput(frames, stream));
-        byte[] message = PeerMessages.encode(snapshot.message(), MessageBatches.ENCODING);
-        out.writeInt(message.length);
-        out.write(message);
+        var message = PeerMessages.toWire(snapshot.message(), MessageBatches.ENCODING);
+        out.writeInt(message.getSerializedSize());
+        message.writeTo(out);
         snapshot.writeTo(out);
         out.flush();
         written.set(true);

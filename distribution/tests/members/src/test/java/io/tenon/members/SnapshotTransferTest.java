@@ -1,6 +1,7 @@
 package io.tenon.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,6 +25,7 @@ import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
+import io.tenon.wire.etcdserverpb.Request;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -93,6 +95,22 @@ class SnapshotTransferTest {
         assertEquals(1, behind.read("after4", true).answer().count());
         assertEquals(List.of("2-" + engine.id()), behind.folders());
         assertEquals(List.of(), behind.receivedDatabases());
+    }
+
+    @Test
+    void largeV2TextIsInMemoryForOneSnapshotAtATime() throws Exception {
+        start(new MemoryEngine()).until("a leader", cluster::hasLeader);
+        Request put = Request.newBuilder().setMethod("PUT").setPath("/1/k").setVal("<".repeat(200_000)).build();
+        cluster.until("the v2 key is put", cluster.leader().propose(InternalRaftRequest.newBuilder().setV2(put).build())::done);
+        cluster.fallBehind("c");
+        OutgoingSnapshot snapshot = held();
+        assertTrue(snapshot.message().snapshot().data().size() > 1_200_000);
+        InProcessMember leader = cluster.leader();
+        assertFalse(leader.parts.snapshots().sender().texts().admitsAnother());
+        cluster.snapshotsHeld = false;
+        cluster.deliver(snapshot);
+        cluster.converge();
+        cluster.until("the text is released", leader.parts.snapshots().sender().texts()::admitsAnother);
     }
 
     @Test

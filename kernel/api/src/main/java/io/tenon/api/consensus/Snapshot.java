@@ -13,4 +13,9 @@ public record Snapshot(long index, long term, ConfState confState, ByteString da
     public boolean isEmpty() {
         return index == 0;
     }
+
+    /** For a holder that needs only the place in the log and the members. The data may have the whole tree of the v2 API. */
+    public Snapshot withoutData() {
+        return new Snapshot(index, term, confState, ByteString.EMPTY);
+    }
 }

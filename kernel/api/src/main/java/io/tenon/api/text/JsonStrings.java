@@ -19,6 +19,7 @@ public enum JsonStrings {
 
     private static final int ASCII_SIZE = 128;
     private static final char DEL = 0x7f;
+    private static final char FIRST_OF_THREE_BYTES = 0x800;
     private static final char LINE_SEPARATOR = 0x2028;
     private static final char PARAGRAPH_SEPARATOR = 0x2029;
     /** The escape sequences by style and character; empty for a character that stands for itself. */
@@ -66,18 +67,51 @@ public enum JsonStrings {
 
     /** Appends the value in quotes, and returns {@code out}. */
     public StringBuilder append(StringBuilder out, String value) {
+        appendPart(out.append('"'), value, 0, Integer.MAX_VALUE);
+        return out.append('"');
+    }
+
+    /**
+     * Appends the value without quotes from the index {@code from} on, until it ends or {@code out} has {@code fullLength} characters. A part never ends within
+     * a surrogate pair, so each part can be encoded on its own.
+     *
+     * @return the index at which the next part begins
+     */
+    public int appendPart(StringBuilder out, String value, int from, int fullLength) {
         String[] escapes = ASCII_ESCAPES[ordinal()];
-        out.append('"');
-        for (int at = 0; at < value.length(); at++) {
-            char character = value.charAt(at);
-            String escape = character < ASCII_SIZE ? escapes[character] : needsEscape(value, at) ? numericEscape(character) : "";
+        int at = from;
+        for (; at < value.length() && (out.length() < fullLength || Character.isLowSurrogate(value.charAt(at))); at++) {
+            String escape = escapeAt(escapes, value, at);
             if (escape.isEmpty()) {
-                out.append(character);
+                out.append(value.charAt(at));
             } else {
                 out.append(escape);
             }
         }
-        return out.append('"');
+        return at;
+    }
+
+    /** Returns the size of the escaped value in UTF-8, without quotes. */
+    public long sizeBytes(String value) {
+        String[] escapes = ASCII_ESCAPES[ordinal()];
+        long bytes = 0;
+        for (int at = 0; at < value.length(); at++) {
+            String escape = escapeAt(escapes, value, at);
+            bytes += escape.isEmpty() ? utf8Bytes(value.charAt(at)) : escape.length();
+        }
+        return bytes;
+    }
+
+    private static int utf8Bytes(char character) {
+        if (character < ASCII_SIZE) {
+            return 1;
+        }
+        return character < FIRST_OF_THREE_BYTES || Character.isSurrogate(character) ? 2 : 3;
+    }
+
+    private String escapeAt(String[] asciiEscapes, String value, int at) {
+        char character = value.charAt(at);
+        return character < ASCII_SIZE ? asciiEscapes[character] : needsEscape(value, at) ? numericEscape(character) : "";
     }
 
     /** Decides about a character beyond ASCII. */

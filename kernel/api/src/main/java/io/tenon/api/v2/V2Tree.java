@@ -12,12 +12,17 @@ public interface V2Tree {
     /** How deep a directory is read. */
     enum Depth { CHILDREN, EVERYTHING }
 
-    /** Reads the state of this member, which may be behind the others. */
-    void read(String path, Depth depth, Reply<V2Result> reply);
+    /**
+     * Reads the state of this member, which may be behind the others.
+     *
+     * @param maxBytes the memory that the caller has for the answer. If that needs more, the result is a {@link V2LargeAnswer}
+     */
+    void read(String path, Depth depth, long maxBytes, Reply<V2Result> reply);
 
     /**
      * Logs a request as etcd 3.5 does, and answers when it was applied: a change, or a read (method {@code QGET}) of all that was committed before.
-     * Refused when the cluster has members that could not apply it.
+     * Refused when the cluster has members that could not apply it. A read of more than {@link io.tenon.api.answer.AnswerMemory#FREE_BYTES} gets a
+     * {@link V2LargeAnswer}.
      */
     void propose(Request request, Reply<V2Result> reply);
 

@@ -19,8 +19,12 @@ public interface LogSession extends AutoCloseable {
 
     LogIdentity identity();
 
-    /** What opening found; the same value for the life of the session. */
+    /** What opening found; the same value for the life of the session, apart from {@link #releaseSnapshotData}. */
     LogRecovery recovery();
+
+    /** Lets {@link #recovery} forget the data of its snapshot, which may be large. The node calls it when its state has taken the data. */
+    default void releaseSnapshotData() {
+    }
 
     /**
      * Queues one append; appends become durable in order, and all that wait together share one write and one sync. An entry whose

@@ -1,5 +1,6 @@
 package io.tenon.spi.state;
 
+import com.google.protobuf.ByteString;
 import java.util.SortedMap;
 
 /**
@@ -14,6 +15,15 @@ public interface V2Port {
     /** The membership changed what etcd keeps below {@code /0}, with this many changes of the tree. Called on the apply loop, within an entry. */
     void mirrored(ApplyContext context, int changes);
 
-    /** The tree's part of a snapshot's message: the JSON of each node below the root, by its name, {@code /0} left out. Called on the apply loop. */
-    SortedMap<String, String> snapshotNodes();
+    /**
+     * The tree's part of a snapshot's message: the JSON of each node below the root, by its name, {@code /0} left out. The state reserves the memory for one
+     * such text, which is in chunks and must not be copied. Empty unless {@link #fitsSnapshot}. Called on the apply loop.
+     */
+    SortedMap<String, ByteString> snapshotNodes();
+
+    /** An upper bound for the size of {@link #snapshotNodes}. Called on the apply loop. */
+    long snapshotBytes();
+
+    /** False if the text of the tree is too large for this heap. Called on the apply loop. */
+    boolean fitsSnapshot();
 }

@@ -217,6 +217,7 @@ public final class Node {
             Snapshot snapshot = parts.log().recovery().snapshot();
             parts.applyLoop().restoreFromSnapshot(snapshot);
             parts.applyLoop().catchUp(parts.log().session().orElseThrow(), snapshot);
+            parts.log().releaseSnapshotData();
             parts.applyLoop().pause(false);
             parts.applyLoop().invalidate();
         });

@@ -7,10 +7,12 @@ import io.tenon.api.consensus.Snapshot;
 import io.tenon.runtime.member.SnapshotTrigger.Due;
 import io.tenon.runtime.member.SnapshotTrigger.Flush;
 import io.tenon.runtime.member.consensus.CurrentLog;
+import io.tenon.runtime.member.snapshot.SnapshotTexts;
 import io.tenon.runtime.member.storage.StorageCoordinator;
 import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.state.MembershipPort;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +29,8 @@ final class Snapshotter {
     private final NodeConfig config;
     /** The log of a backup may lack data, so it needs a snapshot for new members as soon as it has a voter, which is after its present end. */
     private long dueAfterIndex;
-    private boolean running;
+    /** Gives back the text of the snapshot that is being saved; empty if there is none. */
+    private Optional<Runnable> running = Optional.empty();
 
     Snapshotter(NodeParts node, NodeConfig config) throws LogException {
         this.node = node;
@@ -43,13 +46,17 @@ final class Snapshotter {
         long bytes = node.applyLoop().appliedBytes();
         Due due = applied.index() > dueAfterIndex ? Due.SNAPSHOT
                 : trigger.due(applied.index(), bytes, node.generations().flushesWholeStore() ? Flush.WHOLE_STORE : Flush.CHANGES);
-        if (running || due == Due.NOTHING || !node.storage().attached() || !node.machines().complete() || node.consensus().get().isEmpty()) {
+        if (running.isPresent() || due == Due.NOTHING || !node.storage().attached() || !node.machines().complete() || node.consensus().get().isEmpty()) {
             return;
         }
-        running = true;
+        SnapshotTexts texts = node.snapshots().sender().texts();
+        if (!texts.admitsAnother()) {
+            return;
+        }
         dueAfterIndex = Long.MAX_VALUE;
         MembershipPort membership = node.machines().membership();
         Snapshot snapshot = new Snapshot(applied.index(), applied.term(), membership.confState(), membership.snapshotData());
+        running = Optional.of(texts.hold(snapshot.data()));
         Runnable onSaved = () -> {
             trigger.saved(bytes);
             saved(snapshot);
@@ -60,7 +67,7 @@ final class Snapshotter {
         Runnable onSkipped = () -> {
             trigger.saved(bytes);
             trigger.cut(applied.index());
-            running = false;
+            end();
         };
         Consumer<LogMark> onDurable = durable -> {
             // A start reads the log from its newest snapshot on, and the previous store of a trial needs more. A trial begins on this thread, the engine's.
@@ -70,7 +77,7 @@ final class Snapshotter {
                 node.host().runBlocking("snapshot", () -> save(snapshot, durable, onSaved));
             }
         };
-        node.storage().flush(applied, nowNanos, new StorageCoordinator.Outcome<>(onDurable, () -> node.applyLoop().mustRun(() -> running = false)));
+        node.storage().flush(applied, nowNanos, new StorageCoordinator.Outcome<>(onDurable, () -> node.applyLoop().mustRun(this::end)));
     }
 
     private void save(Snapshot snapshot, LogMark durable, Runnable onSaved) {
@@ -81,7 +88,7 @@ final class Snapshotter {
         try {
             node.log().saveSnapshot(snapshot, () -> node.applyLoop().mustRun(onSaved));
         } catch (CurrentLog.LogUnavailableException away) {
-            node.applyLoop().mustRun(() -> running = false);
+            node.applyLoop().mustRun(this::end);
         } catch (LogException failure) {
             node.fail(failure.getMessage());
         }
@@ -89,8 +96,13 @@ final class Snapshotter {
 
     private void saved(Snapshot snapshot) {
         LOG.info("saved snapshot snapshot-index={} snapshot-term={}", snapshot.index(), snapshot.term());
-        running = false;
+        end();
         node.consensus().get().ifPresent(consensus -> consensus.snapshotTaken(snapshot));
+    }
+
+    private void end() {
+        running.ifPresent(Runnable::run);
+        running = Optional.empty();
     }
 
     private void cutLog(Snapshot snapshot) {

@@ -139,8 +139,18 @@ final class FakePorts implements Ports {
         }
 
         @Override
-        public SortedMap<String, String> snapshotNodes() {
+        public SortedMap<String, ByteString> snapshotNodes() {
             return new TreeMap<>();
+        }
+
+        @Override
+        public long snapshotBytes() {
+            return 0;
+        }
+
+        @Override
+        public boolean fitsSnapshot() {
+            return true;
         }
     }
 

@@ -3,6 +3,7 @@ package io.tenon.edge.v2.auth;
 import io.tenon.api.Reply;
 import io.tenon.api.v2.V2Error;
 import io.tenon.api.v2.V2Event;
+import io.tenon.api.v2.V2LargeAnswer;
 import io.tenon.api.v2.V2Node;
 import io.tenon.api.v2.V2Result;
 import io.tenon.api.v2.V2Tree;
@@ -39,17 +40,18 @@ public final class AuthRecords {
 
     /** Reads a record in this member's tree. */
     CompletableFuture<Optional<String>> here(String path) {
-        return asked(reply -> tree.read(pathOf(path), Depth.CHILDREN, reply)).thenApply(AuthRecords::value);
+        return asked(reply -> tree.read(pathOf(path), Depth.CHILDREN, Long.MAX_VALUE, reply)).thenApply(AuthRecords::value);
     }
 
     /** Reads a record with a quorum. */
     CompletableFuture<Optional<String>> everywhere(String path) {
-        return proposed(Request.newBuilder().setMethod("QGET").setPath(pathOf(path))).thenApply(AuthRecords::value);
+        return proposed(Request.newBuilder().setMethod("QGET").setPath(pathOf(path)))
+                .thenCompose(result -> result instanceof V2LargeAnswer ? here(path) : CompletableFuture.completedFuture(value(result)));
     }
 
     /** Reads the values in a directory. */
     CompletableFuture<List<String>> all(String directory) {
-        return asked(reply -> tree.read(pathOf(directory), Depth.CHILDREN, reply)).thenApply(result -> result instanceof V2Event event
+        return asked(reply -> tree.read(pathOf(directory), Depth.CHILDREN, Long.MAX_VALUE, reply)).thenApply(result -> result instanceof V2Event event
                 ? event.node().nodes().stream().map(V2Node::value).flatMap(Optional::stream).toList() : List.of());
     }
 

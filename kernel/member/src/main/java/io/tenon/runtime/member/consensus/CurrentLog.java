@@ -75,6 +75,14 @@ public final class CurrentLog {
         return recovery;
     }
 
+    /** See {@link LogSession#releaseSnapshotData}. */
+    public synchronized void releaseSnapshotData() {
+        session.ifPresent(open -> {
+            open.releaseSnapshotData();
+            recovery = open.recovery();
+        });
+    }
+
     public List<Entry> read(long fromIndex, long toIndexExclusive, long mostBytes) throws LogException {
         LogSession open = enter();
         try {

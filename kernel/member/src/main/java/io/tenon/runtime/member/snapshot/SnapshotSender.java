@@ -8,6 +8,7 @@ import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.consensus.SnapshotOutcome;
+import io.tenon.runtime.member.snapshot.SnapshotTexts.V2Keys;
 import io.tenon.runtime.member.storage.StorageCoordinator;
 import io.tenon.spi.state.MembershipPort;
 import io.tenon.spi.storage.EngineView;
@@ -47,6 +48,7 @@ public final class SnapshotSender {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
 
     private final Snapshots.Dependencies parts;
+    private final SnapshotTexts texts = new SnapshotTexts();
     private final List<Transfer> transfers = new ArrayList<>();
     /** For each member that was sent a snapshot lately, when that ended; empty while it is on its way. */
     private final Map<Long, Optional<Long>> lastEndedAtNanos = new HashMap<>();
@@ -82,6 +84,11 @@ public final class SnapshotSender {
 
     SnapshotSender(Snapshots.Dependencies parts) {
         this.parts = parts;
+    }
+
+    /** The texts of this sender and of the snapshots that the node saves. */
+    public SnapshotTexts texts() {
+        return texts;
     }
 
     /** Sends a snapshot to a member, and reports the outcome to consensus. Thread-safe. */
@@ -124,19 +131,24 @@ public final class SnapshotSender {
             return;
         }
         complaint = "";
-        boolean hasV2Store = parts.messageRouter().version(message.to()).map(PeerVersion::hasV2Store).orElse(true);
         MembershipPort membership = parts.machines().membership();
         Snapshot snapshot = new Snapshot(mark.index(), mark.term(), membership.confState(),
-                hasV2Store ? membership.snapshotData() : membership.snapshotDataWithoutV2Keys());
+                v2KeysFor(message) == V2Keys.INCLUDED ? membership.snapshotData() : membership.snapshotDataWithoutV2Keys());
         lastEndedAtNanos.put(message.to(), Optional.empty());
         Transfer transfer = new Transfer(message.snapshot().index(), parts.host().nowNanos());
         transfers.add(transfer);
+        Runnable releaseText = texts.hold(snapshot.data());
         parts.storage().viewAt(mark, parts.host().nowNanos(), new StorageCoordinator.Outcome<>(
-                view -> parts.applyLoop().mustRun(() -> depart(with(message, snapshot), transfer, view)),
+                view -> parts.applyLoop().mustRun(() -> depart(with(message, snapshot), transfer, view, releaseText)),
                 () -> parts.applyLoop().mustRun(() -> {
+                    releaseText.run();
                     transfers.remove(transfer);
                     fail(message, "the storage engine went away");
                 })));
+    }
+
+    private V2Keys v2KeysFor(Message message) {
+        return V2Keys.of(parts.messageRouter().version(message.to()), parts.machines().v2());
     }
 
     private Optional<String> obstacle(Message message, LogMark mark) {
@@ -158,6 +170,13 @@ public final class SnapshotSender {
         if (transfers.stream().filter(transfer -> transfer.endedAtNanos.isEmpty()).count() >= MOST_IN_FLIGHT) {
             return Optional.of(MOST_IN_FLIGHT + " snapshots are on their way");
         }
+        V2Keys v2Keys = v2KeysFor(message);
+        if (v2Keys == V2Keys.TOO_LARGE) {
+            return Optional.of("the keys of the v2 API are too large for this heap: delete some, or give the node more (TENON_HEAP)");
+        }
+        if (v2Keys == V2Keys.INCLUDED && !texts.admitsAnother()) {
+            return Optional.of("another snapshot has the memory for the keys of the v2 API");
+        }
         return parts.messageRouter().reaching(message.to()).isEmpty() ? Optional.of("no transport reaches it") : Optional.empty();
     }
 
@@ -166,14 +185,16 @@ public final class SnapshotSender {
                 message.commit(), snapshot, message.reject(), message.rejectHint(), message.context());
     }
 
-    private void depart(Message message, Transfer transfer, EngineView view) {
+    private void depart(Message message, Transfer transfer, EngineView view, Runnable releaseText) {
         LogMark mark = new LogMark(message.snapshot().term(), message.snapshot().index());
         if (!view.applied().equals(mark)) {
             view.close();
             throw new IllegalStateException("the engine shows " + view.applied() + " to send, applied was " + mark);
         }
-        OutgoingView outgoing = new OutgoingView(message, new ViewReader(view, parts.databaseFiles(), parts.onFailure()),
-                outcome -> arrived(message, transfer, outcome));
+        OutgoingView outgoing = new OutgoingView(message, new ViewReader(view, parts.databaseFiles(), parts.onFailure()), outcome -> {
+            parts.applyLoop().mustRun(releaseText);
+            arrived(message, transfer, outcome);
+        });
         Optional<PeerTransport> transport = parts.messageRouter().reaching(message.to());
         if (transport.isEmpty()) {
             outgoing.ended(SnapshotOutcome.FAILED);

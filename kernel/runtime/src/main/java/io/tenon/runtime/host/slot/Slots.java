@@ -503,8 +503,8 @@ public final class Slots {
     private record V2TreeSlot(SlotQueue<V2Tree> slotQueue) implements V2Tree {
 
         @Override
-        public void read(String path, Depth depth, Reply<V2Result> reply) {
-            slotQueue.call(tree -> tree.read(path, depth, reply), reply);
+        public void read(String path, Depth depth, long maxBytes, Reply<V2Result> reply) {
+            slotQueue.call(tree -> tree.read(path, depth, maxBytes, reply), reply);
         }
 
         @Override
