@@ -151,7 +151,7 @@ class SlowDisksTest {
         DiskMember hung = members.get((members.indexOf(leader) + 1) % members.size());
         hung.syncTicks = () -> Integer.MAX_VALUE;
         ByteString megabyte = ByteString.copyFrom(new byte[1 << 20]);
-        long window = RaftDriver.INFLIGHT_BYTES / megabyte.size();
+        long window = Math.ceilDiv(RaftDriver.INFLIGHT_BYTES, megabyte.size());
         for (int count = 0; count < window + 8; count++) {
             leader.driver.propose(new DriverHarness.RecordedProposal(EntryType.NORMAL, megabyte));
             tick();
