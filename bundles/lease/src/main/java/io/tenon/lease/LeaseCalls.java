@@ -292,7 +292,7 @@ abstract class LeaseCalls implements Leases {
     /** @param reply that of the call, or one that holds the memory for the list */
     private void addKeys(LeaseTimeToLiveResponse left, Call<LeaseTimeToLiveRequest, ?> call, Reply<LeaseTimeToLiveResponse> reply) {
         if (retired) {
-            services.slot.timeToLive(call.request, call.context, reply);
+            services.slot.timeToLive(call.request, call.context, services.lists.unreserved(reply));
             return;
         }
         int place = lessor.table().find(left.getID());
@@ -368,7 +368,7 @@ abstract class LeaseCalls implements Leases {
 
     private void list(CallContext context, Reply<LeaseLeasesResponse> reply) {
         if (retired) {
-            services.slot.leases(context, reply);
+            services.slot.leases(context, services.lists.unreserved(reply));
             return;
         }
         if (ports.isEmpty()) {

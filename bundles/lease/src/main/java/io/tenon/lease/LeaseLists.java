@@ -46,6 +46,15 @@ record LeaseLists(WorkerPool workers, AnswerMemory memory) {
         return false;
     }
 
+    /** The caller's reply, without the memory. Another version of this bundle would not recognize the reservation, and would wait for a second one. */
+    <A> Reply<A> unreserved(Reply<A> reply) {
+        if (reply instanceof Reserved<A> reserved) {
+            reserved.share.release();
+            return reserved.reply;
+        }
+        return reply;
+    }
+
     /** @param keys in any order; owned by this call */
     void answer(LeaseTimeToLiveResponse.Builder response, ByteString[] keys, Reply<LeaseTimeToLiveResponse> reply) {
         sortAndAnswer(reply, () -> {

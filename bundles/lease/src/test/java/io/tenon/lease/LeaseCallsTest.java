@@ -370,6 +370,18 @@ class LeaseCallsTest {
     }
 
     @Test
+    void listThatGetsItsMemoryAfterAHandoverReturnsIt() {
+        LongStream.rangeClosed(1, 1_000).forEach(id -> node.grant(id, 10));
+        node.lists.pause();
+        RecordedReply<LeaseLeasesResponse> leases = node.leases();
+        LeaseNode next = node.replaced();
+        node.lists.resume();
+        assertEquals(0, node.lists.takenBytes());
+        next.workers.runAll();
+        assertEquals(1_000, leases.answer().getLeasesCount());
+    }
+
+    @Test
     void handoverOfUnknownFormatIsRefused() {
         assertFalse(node.machine.takeOver(new Handover("lease", 99, List.of()), node.node.ports()));
     }

@@ -256,7 +256,7 @@ final class WatchShard implements Loop {
         }
     }
 
-    /** The newest streams end first. Their clients resume them, here or at another member. */
+    /** The newest streams end first. Their clients resume them, and the watchers that do not fit are then refused. */
     private void endExcess() {
         while (memory.isExceeded() && !streams.isEmpty()) {
             ClientStream stream = streams.lastEntry().getValue();
@@ -281,6 +281,7 @@ final class WatchShard implements Loop {
 
     /** The state for the next engine. Called after the last step, on any thread. */
     List<WatchHandover.ParkedStream> park() {
+        memory.close();
         Map<ClientStream, WatchHandover.ParkedStream> parked = new LinkedHashMap<>();
         streams.values().forEach(stream -> parked.put(stream, park(stream)));
         requests.drain(request -> parkUnseen(request, parked), requests.capacity());

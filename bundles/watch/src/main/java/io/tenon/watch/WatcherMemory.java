@@ -34,7 +34,13 @@ final class WatcherMemory {
 
     /** True if another watcher of this size fits. */
     boolean admits(int bytes) {
-        return usedBytes.getAsLong() + bytes <= Math.min(WatchLimits.MOST_WATCHER_BYTES, account.lastingLimitBytes());
+        long allBytes = usedBytes.getAsLong() + bytes;
+        return allBytes <= WatchLimits.MOST_WATCHER_BYTES && account.admitsLasting(allBytes);
+    }
+
+    /** The next engine counts the watchers that it takes over. Called on any thread. */
+    void close() {
+        account.close();
     }
 
     /** True while the state has grown into the memory of the watchers. */

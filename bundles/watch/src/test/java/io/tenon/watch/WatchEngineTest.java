@@ -278,6 +278,18 @@ class WatchEngineTest {
     }
 
     @Test
+    void parkedWatchersLeaveThePool() {
+        String key = "k".repeat(1 << 20);
+        for (long bytes = 0; bytes < WatchLimits.MOST_WATCHER_BYTES / 4; bytes += key.length()) {
+            world.create(stream, key, more -> more);
+            world.settle();
+        }
+        long before = HeapAccount.totalBytes();
+        world.engine().handOver();
+        assertTrue(HeapAccount.totalBytes() <= before - WatchLimits.MOST_WATCHER_BYTES / 8);
+    }
+
+    @Test
     void newestStreamEndsWhenTheStateNeedsItsMemory() {
         world.create(stream, "small", more -> more);
         RecordedSink newer = new RecordedSink();

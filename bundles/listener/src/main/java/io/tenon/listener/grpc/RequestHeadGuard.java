@@ -104,6 +104,7 @@ public final class RequestHeadGuard extends Http2FrameListenerDecorator {
 
         private final long most;
         private final LongAdder count = new LongAdder();
+        /** A client does not repeat a stream that was refused, so a passing load must not lower this limit. */
         private final HeapAccount account = HeapAccount.open(HeapBudget.OPEN_CALLS, () -> count.sum() * STREAM_BYTES);
 
         /** @param limitBytes heap for open calls */
@@ -128,7 +129,7 @@ public final class RequestHeadGuard extends Http2FrameListenerDecorator {
 
         /** True if this connection may not begin another call, which is counted already. */
         boolean isFullFor(Http2Connection connection) {
-            return connection.numActiveStreams() > FEW && (count.sum() > most || !account.admits(count.sum() * STREAM_BYTES));
+            return connection.numActiveStreams() > FEW && (count.sum() > most || !account.admitsLasting(count.sum() * STREAM_BYTES));
         }
     }
 

@@ -172,7 +172,7 @@ public final class RaftDriver implements Consensus {
 
     @Override
     public boolean receive(Message message) {
-        if (closing || !inboxes.unsaved.admit(message.entries())) {
+        if (closing || !inboxes.unsaved.admit(message)) {
             return false;
         }
         boolean taken = inboxes.messages.offer(message);

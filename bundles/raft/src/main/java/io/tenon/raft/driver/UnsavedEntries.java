@@ -1,6 +1,8 @@
 package io.tenon.raft.driver;
 
 import io.tenon.api.consensus.Entry;
+import io.tenon.api.consensus.Message;
+import io.tenon.api.consensus.MessageType;
 import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.memory.HeapCounter;
 import io.tenon.api.metrics.MetricSink;
@@ -9,18 +11,31 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Bounds the heap of the entries that wait in the inbox of messages or for the disk (ADR 100). A peer with a larger heap, or one that runs etcd, may send
- * hundreds of megabytes ahead. Its further entries are dropped, and Raft repeats them. Messages without entries always pass. Thread-safe.
+ * hundreds of megabytes ahead. Its further appends are dropped, and Raft repeats them. A forwarded proposal is not repeated, so it does not yield to the
+ * pool; the limits of the followers bound it, unless they run etcd. All other messages pass. Thread-safe.
  */
 final class UnsavedEntries {
     /** The objects around a payload. */
     private static final int ENTRY_BYTES = 64;
+    /** An alarm, a compaction or a change of members is smaller. The size of the inbox bounds such proposals. */
+    private static final int MAX_SMALL_BYTES = 1 << 10;
 
     private final HeapCounter memory = new HeapCounter(HeapBudget.UNSAVED_ENTRIES, HeapBudget.UNSAVED_ENTRIES.bytes());
     private final LongAdder dropped = new LongAdder();
 
     /** Counts the entries of a peer's message; false if the message has to be dropped. */
-    boolean admit(List<Entry> entries) {
-        boolean fits = entries.isEmpty() || memory.tryTake(bytesOf(entries));
+    boolean admit(Message message) {
+        if (message.entries().isEmpty()) {
+            return true;
+        }
+        long bytes = bytesOf(message.entries());
+        boolean fits;
+        if (message.type() == MessageType.APPEND) {
+            fits = memory.tryTake(bytes);
+        } else {
+            fits = message.type() != MessageType.PROPOSE || bytes <= MAX_SMALL_BYTES || memory.usedBytes() < HeapBudget.UNSAVED_ENTRIES.bytes();
+            memory.take(fits ? bytes : 0);
+        }
         if (!fits) {
             dropped.increment();
         }

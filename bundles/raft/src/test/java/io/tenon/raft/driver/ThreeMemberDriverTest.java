@@ -25,6 +25,7 @@ import io.tenon.raft.core.ConfChangeCodec;
 import io.tenon.raft.driver.DriverHarness.RecordedProposal;
 import io.tenon.raft.driver.DriverHarness.RecordedRead;
 import io.tenon.spi.election.ElectionRule;
+import io.tenon.testkit.state.FullHeapPool;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -600,6 +601,19 @@ class ThreeMemberDriverTest {
         assertTrue(driver.receive(Message.of(MessageType.HEARTBEAT, DriverHarness.SELF, 2, 1)));
         driverHarness.settle();
         assertTrue(driver.receive(append(1, new LogMark(1, sent), 0, new Entry(1, sent + 1, EntryType.NORMAL, data))));
+        driverHarness.settle();
+    }
+
+    @Test
+    void fullPoolDropsNoForwardedProposalAndNoRead() {
+        var driver = driverHarness.lead();
+        ByteString data = ByteString.copyFrom(new byte[Math.toIntExact(HeapBudget.UNSAVED_ENTRIES.bytes() / 8)]);
+        try (FullHeapPool _ = new FullHeapPool()) {
+            for (MessageType type : List.of(MessageType.PROPOSE, MessageType.PROPOSE, MessageType.READ_INDEX)) {
+                Entry entry = new Entry(0, 0, EntryType.NORMAL, type == MessageType.PROPOSE ? data : ByteString.copyFromUtf8("read"));
+                assertTrue(driver.receive(new Message(type, DriverHarness.SELF, 2, 0, 0, 0, List.of(entry), 0, Snapshot.EMPTY, false, 0, ByteString.EMPTY)));
+            }
+        }
         driverHarness.settle();
     }
 }

@@ -1,7 +1,6 @@
 package io.tenon.storage.memory;
 
 import io.tenon.api.consensus.LogMark;
-import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.memory.StateTooLargeException;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineException;
@@ -47,7 +46,7 @@ final class MemorySession implements EngineSession {
         guard.write("commit to", () -> {
             MemoryState next = snapshots.newest().with(batch, applied);
             // The kernel limits the store in use. A swap or a snapshot fills another one, which gets its place in the log last.
-            if (applied.equals(LogMark.ZERO) && next.heapBytes() > HeapBudget.STATE.bytes()) {
+            if (applied.equals(LogMark.ZERO) && next.heapBytes() > StateTooLargeException.maxLoadedBytes()) {
                 throw new IOException("the rows do not fit into the heap; use another engine, or more than " + StateTooLargeException.advice(next.heapBytes()));
             }
             snapshots.publish(applied, next);

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.consensus.LogMark;
-import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.StateTooLargeException;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineOptions;
@@ -41,7 +41,7 @@ class MemoryLimitTest {
     void copyOfATooLargeStoreIsRefused() throws Exception {
         byte[] value = new byte[1 << 20];
         TestBatch rows = batch();
-        for (int revision = 1; revision <= HeapBudget.STATE.bytes() / value.length / 2 + 1; revision++) {
+        for (int revision = 1; revision <= StateTooLargeException.maxLoadedBytes() / value.length / 2 + 1; revision++) {
             rows.put(Bucket.KEY, RowKeys.put(revision, 0), value);
         }
         try (EngineSession session = new MemoryEngine().open(folder, OPTIONS)) {

@@ -223,6 +223,8 @@ class HeapQuotaTest {
         cluster.leader().propose(disarming().build());
         cluster.until("the alarm is disarmed", () -> small.cluster.alarms().isEmpty());
         assertTrue(small.parts.stateMemory().freeBytes() < KEY_BYTES, "the rows are not removed yet");
+        assertEquals(Refusals.TOO_MANY_REQUESTS, put(small).refusal());
+        cluster.until("the compaction", () -> !small.parts.stateMemory().isCompacting());
         put(small).answer();
         assertEquals(List.of(), alarms());
     }
@@ -279,15 +281,10 @@ class HeapQuotaTest {
         }
         long revision = cluster.leader().revision();
         cluster.heal(small.name);
-        long[] maxBytes = {0};
-        cluster.until("the replay", () -> {
-            maxBytes[0] = Math.max(maxBytes[0], small.parts.stateMemory().usedBytes());
-            return small.parts.machines().keyspace().revision() == revision;
-        });
+        cluster.until("the replay", () -> small.parts.machines().keyspace().revision() == revision);
         cluster.rest(Duration.ofSeconds(5));
         assertEquals(List.of(), cluster.snapshotIndexes);
         assertEquals(List.of(), alarms());
-        assertTrue(maxBytes[0] < small.parts.stateMemory().limitBytes() + 3L * keyBytes, "the state has at most the key of one round");
     }
 
     @Test

@@ -109,6 +109,16 @@ public final class HeapAccount {
         return bytes <= minBytes || bytes <= limitBytes();
     }
 
+    /** As {@link #admits}, for {@link #lastingLimitBytes}. */
+    public boolean admitsLasting(long bytes) {
+        return bytes <= minBytes || bytes <= lastingLimitBytes();
+    }
+
+    /** Ends the account at once, for a user that stops while its count is high. Idempotent. */
+    public void close() {
+        OPEN.removeIf(reference -> reference.refersTo(this));
+    }
+
     private long borrowedBytes() {
         return Math.max(0, usedBytes.getAsLong() - minBytes);
     }

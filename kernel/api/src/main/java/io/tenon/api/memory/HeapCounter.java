@@ -16,17 +16,17 @@ public final class HeapCounter {
 
     /** Counts the bytes if they fit; otherwise counts nothing, and returns false. */
     public boolean tryTake(long bytes) {
-        return tryTake(bytes, 0);
-    }
-
-    /** As {@link #tryTake(long)}, for bytes that have to leave {@code sparedBytes} of the limit to others. */
-    public boolean tryTake(long bytes, long sparedBytes) {
         long allBytes = usedBytes.addAndGet(bytes);
-        boolean fits = allBytes == bytes || (allBytes + sparedBytes <= maxBytes && account.admits(allBytes));
+        boolean fits = allBytes == bytes || (allBytes <= maxBytes && account.admits(allBytes));
         if (!fits) {
             release(bytes);
         }
         return fits;
+    }
+
+    /** The bytes that are counted now. */
+    public long usedBytes() {
+        return usedBytes.get();
     }
 
     /** Counts bytes that cannot be refused. */

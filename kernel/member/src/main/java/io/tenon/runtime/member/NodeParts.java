@@ -74,7 +74,6 @@ public final class NodeParts {
     private final ApplyLoop applyLoop;
     private final Snapshots snapshots;
     private final StallDetector stalls;
-    @SuppressWarnings("UnusedVariable") // An account counts as long as its user refers to it.
     private final HeapAccount heapAccount;
     private final HeapAccount feedAccount;
     private volatile BooleanSupplier serves = () -> true;
@@ -184,10 +183,7 @@ public final class NodeParts {
                 "the heap for keys, leases and users", () -> stateMemory().remedy());
     }
 
-    /**
-     * A member does not log an entry before which it would stop. During a compaction its used bytes are too high for other refusals, and the apply loop keeps
-     * the state from growing beyond the limit.
-     */
+    /** A member does not log an entry before which it would stop. During a compaction its used bytes are too high for an alarm. */
     private long heapCost(RequestKind kind, InternalRaftRequest request) {
         if (stateMemory().isAboveMaximum()) {
             return QuotaGate.addedHeapBytes(kind, request);
@@ -202,7 +198,9 @@ public final class NodeParts {
     }
 
     private boolean isHeapBusy(RequestKind kind, InternalRaftRequest request) {
-        return applyLoop.awaitsHeap() || pipeline.waitingBytes() > stateMemory().maxWaitingBytes() && QuotaGate.addedHeapBytes(kind, request) > 0;
+        StateMemory memory = stateMemory();
+        return applyLoop.awaitsHeap() || memory.awaitsCompaction() && QuotaGate.heapCost(kind, request) > 0
+                || pipeline.waitingBytes() > memory.maxWaitingBytes(members().size()) && QuotaGate.addedHeapBytes(kind, request) > 0;
     }
 
     /** A learner raises no alarm, which would stop the cluster. */
@@ -223,6 +221,13 @@ public final class NodeParts {
             onAnswer.run();
             LOG.error("alarm not raised alarm=NOSPACE error=\"{}\"", refusal.text());
         }));
+    }
+
+    /** Answers all calls that wait, and leaves the heap's pool to the other members of this process. Called once the apply loop has stopped. */
+    public void stop() {
+        applyLoop.stop();
+        heapAccount.close();
+        feedAccount.close();
     }
 
     public NodeIdentity identity() {

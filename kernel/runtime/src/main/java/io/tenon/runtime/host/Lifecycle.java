@@ -435,7 +435,7 @@ final class Lifecycle implements ProviderTracker.Listener {
             now.log().close();
             services.threads().close();
             services.maintenance().stopped();
-            now.applyLoop().stop();
+            now.stop();
             LOG.info("stopped applied-index={}", now.applyLoop().applied().index());
         }
     }

@@ -27,8 +27,10 @@ public final class EventLoopQueue implements Executor {
 
     /** Requests up to this size are always served. If they counted, a flood of them would get the larger requests of other clients refused. */
     private static final int SMALL_BYTES = 4 << 10;
-    /** Large requests leave this much of the limit to the others. */
-    private static final long SPARED_REQUEST_BYTES = HeapBudget.CALL_QUEUES.bytes() / 4;
+    /** Limit of the others, on one event loop. */
+    private static final long MAX_REQUEST_BYTES = HeapBudget.CALL_QUEUES.bytes();
+    /** Large requests leave a quarter of that to the others. */
+    private static final long MAX_LARGE_REQUEST_BYTES = MAX_REQUEST_BYTES / 4 * 3;
     /** Answers up to this size are not counted. The limit of open calls bounds their sum. */
     private static final int SMALL_ANSWER_BYTES = 2 << 10;
     /** The answers of one connection in one turn: enough to share a system call, and a millisecond of work at most. */
@@ -40,6 +42,8 @@ public final class EventLoopQueue implements Executor {
 
     private final EventExecutor loop;
     private final Memory memory;
+    /** Of this loop's requests that wait for the node. Owned by the event loop. */
+    private long requestBytes;
     /** Of the current round. If it is not 0, a task that resets it is queued. Owned by the event loop. */
     private long burstBytes;
     private final CallContext anonymous = new CallContext(this, "");
@@ -53,9 +57,9 @@ public final class EventLoopQueue implements Executor {
     /** Calls that wait for an answer. Written only by the event loop. */
     private final AtomicInteger callsInFlight = new AtomicInteger();
 
-    /** Counts the requests that wait for the node, and the answers that wait for an event loop. All loops share it, so their number adds no memory. */
+    /** Counts the requests that wait for the node, and the answers that wait for an event loop. All loops share it. */
     public static final class Memory {
-        private final HeapCounter requests = new HeapCounter(HeapBudget.CALL_QUEUES, HeapBudget.CALL_QUEUES.bytes());
+        private final HeapCounter requests = new HeapCounter(HeapBudget.CALL_QUEUES, HeapBudget.FAIR_QUEUES.bytes());
         private final HeapCounter answers = new HeapCounter(HeapBudget.CALL_QUEUES, HeapBudget.CALL_QUEUES.bytes());
     }
 
@@ -199,13 +203,24 @@ public final class EventLoopQueue implements Executor {
      * @return false if they are too many, and these are not few; then they are not counted
      */
     boolean takes(int bytes) {
-        return bytes <= SMALL_BYTES || memory.requests.tryTake(bytes, bytes > RequestMemory.FREE_BYTES ? SPARED_REQUEST_BYTES : 0);
+        if (bytes <= SMALL_BYTES) {
+            return true;
+        }
+        boolean isLarge = bytes > RequestMemory.FREE_BYTES;
+        if (requestBytes > 0 && requestBytes + bytes > (isLarge ? MAX_LARGE_REQUEST_BYTES : MAX_REQUEST_BYTES)) {
+            return false;
+        }
+        // A large request has its share of RequestMemory.
+        boolean taken = isLarge || memory.requests.tryTake(bytes);
+        requestBytes += taken ? bytes : 0;
+        return taken;
     }
 
     /** Called on the event loop. */
     void gives(int bytes) {
         if (bytes > SMALL_BYTES) {
-            memory.requests.release(bytes);
+            requestBytes -= bytes;
+            memory.requests.release(bytes > RequestMemory.FREE_BYTES ? 0 : bytes);
         }
     }
 

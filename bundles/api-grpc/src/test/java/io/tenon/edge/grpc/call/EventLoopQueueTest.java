@@ -80,4 +80,17 @@ class EventLoopQueueTest {
         }
         assertTrue(queue.takes(10_000));
     }
+
+    @Test
+    void floodOnOneLoopLeavesMemoryForAnother() {
+        EventLoopQueue.Memory memory = new EventLoopQueue.Memory();
+        EventLoopQueue flooded = new EventLoopQueue(loop.eventLoop(), memory);
+        EventLoopQueue quiet = new EventLoopQueue(loop.eventLoop(), memory);
+        int taken = 0;
+        while (flooded.takes(16_000)) {
+            taken++;
+        }
+        assertTrue(quiet.takes(16_000) && quiet.takes(16_000));
+        IntStream.range(0, taken).forEach(_ -> flooded.gives(16_000));
+    }
 }

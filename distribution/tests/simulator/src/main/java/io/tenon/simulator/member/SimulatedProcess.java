@@ -272,7 +272,7 @@ public final class SimulatedProcess implements SimulatedNetwork.Receiver {
         run(() -> {
             consensus().ifPresent(Consensus::close);
             parts.log().close();
-            parts.applyLoop().stop();
+            parts.stop();
         });
     }
 

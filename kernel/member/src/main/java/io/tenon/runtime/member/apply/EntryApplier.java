@@ -68,7 +68,7 @@ final class EntryApplier {
 
     /** False when the entry cannot be applied now; it stays the next one. */
     boolean apply(Entry entry, LogMark mark, long nowNanos) {
-        if (awaitingHeap == entry.index() && !parts.memory.mayGrow()) {
+        if (awaitingHeap == entry.index() && parts.memory.isAboveMaximum()) {
             parts.memory.shortage().ifPresent(advice -> complain(entry, "a larger heap", advice));
             return false;
         } else if (awaitsHeap()) {
@@ -126,7 +126,7 @@ final class EntryApplier {
             complain(entry, kind.map(Enum::name).orElse("a newer version"), DEPLOY_HINT);
             return false;
         }
-        if (!parts.memory.mayGrow() && QuotaGate.addedHeapBytes(kind.get(), request) > 0
+        if (parts.memory.isAboveMaximum() && QuotaGate.addedHeapBytes(kind.get(), request) > 0
                 && !AlarmGate.lacksSpace(parts.machines.alarms(), kind.get(), request)) {
             pending.ifPresent(parts.pipeline::putBack);
             awaitingHeap = entry.index();

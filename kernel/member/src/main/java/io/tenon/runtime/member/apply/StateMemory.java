@@ -25,8 +25,8 @@ public final class StateMemory {
     private static final int MARGIN_PARTS = 8;
     /** A state that is loaded above the maximum may grow by this part of the limit, because a put is necessary to empty it. */
     private static final int LOADED_MARGIN_PARTS = 64;
-    /** The waiting writes of one member may take this part of the space below the maximum. The other members accept writes too. */
-    private static final int WAITING_PARTS = 4;
+    /** The most state for one byte of a write: a long key on a lease, or a value with the engine {@code memory}. */
+    private static final int MAX_GROWTH_PER_BYTE = 3;
     private static final long MIB = 1 << 20;
 
     private final long limitBytes;
@@ -62,22 +62,19 @@ public final class StateMemory {
         return compacting;
     }
 
-    /** False while the apply loop has to wait before an entry that may add to the state. */
-    public boolean mayGrow() {
-        return !awaitsCompaction() && !isAboveMaximum();
-    }
-
-    private boolean awaitsCompaction() {
+    /** True while the state is at its limit, and a compaction may take it below. Writes are refused meanwhile, but without an alarm. */
+    public boolean awaitsCompaction() {
         return compacting && usedBytes >= limitBytes;
     }
 
+    /** True while the apply loop has to wait before an entry that may add to the state. */
     public boolean isAboveMaximum() {
         return usedBytes > maxBytes;
     }
 
     /** The most bytes of this member's writes that may wait for their entries. More of them could take the state of all members above the maximum. */
-    public long maxWaitingBytes() {
-        return Math.max(0, maxBytes - usedBytes) / WAITING_PARTS;
+    public long maxWaitingBytes(int members) {
+        return Math.max(0, maxBytes - usedBytes) / MAX_GROWTH_PER_BYTE / Math.max(1, members);
     }
 
     /** Runs work once the state is below its limit, or no compaction is left that could take it there. Called on the apply loop. */

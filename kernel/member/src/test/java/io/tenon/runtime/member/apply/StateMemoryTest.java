@@ -15,7 +15,7 @@ class StateMemoryTest {
 
     private boolean mayGrowAt(long bytes) {
         memory.update(bytes, false);
-        return memory.mayGrow();
+        return !memory.isAboveMaximum();
     }
 
     @Test
@@ -40,23 +40,25 @@ class StateMemoryTest {
     }
 
     @Test
-    void compactionAtTheLimitDelaysGrowthAndTheAlarm() {
+    void compactionAtTheLimitDelaysTheAlarmButNoEntry() {
         AtomicInteger settled = new AtomicInteger();
         memory.update(6_400, true);
         memory.whenSettled(settled::incrementAndGet);
-        assertFalse(memory.mayGrow());
+        assertTrue(memory.awaitsCompaction());
+        assertFalse(memory.isAboveMaximum());
         assertEquals(Optional.empty(), memory.shortage());
         assertEquals(0, settled.get());
         memory.update(6_399, true);
-        assertTrue(memory.mayGrow());
+        assertFalse(memory.awaitsCompaction());
         assertEquals(1, settled.get());
     }
 
     @Test
     void waitingWritesShareTheSpaceBelowTheMaximum() {
-        memory.update(3_200, false);
-        assertEquals(1_000, memory.maxWaitingBytes());
+        memory.update(2_700, false);
+        assertEquals(500, memory.maxWaitingBytes(3));
+        assertEquals(300, memory.maxWaitingBytes(5));
         memory.update(9_000, false);
-        assertEquals(0, memory.maxWaitingBytes());
+        assertEquals(0, memory.maxWaitingBytes(3));
     }
 }
