@@ -16,12 +16,20 @@ public final class HeapCounter {
 
     /** Counts the bytes if they fit; otherwise counts nothing, and returns false. */
     public boolean tryTake(long bytes) {
-        long allBytes = usedBytes.addAndGet(bytes);
-        boolean fits = allBytes == bytes || (allBytes <= maxBytes && account.admits(allBytes));
+        boolean fits = fits(usedBytes.getAndAdd(bytes), bytes);
         if (!fits) {
             release(bytes);
         }
         return fits;
+    }
+
+    /** True if {@link #tryTake} would succeed now. Counts nothing. */
+    public boolean hasRoomFor(long bytes) {
+        return fits(usedBytes.get(), bytes);
+    }
+
+    private boolean fits(long heldBytes, long moreBytes) {
+        return heldBytes == 0 || (heldBytes + moreBytes <= maxBytes && account.admits(heldBytes + moreBytes));
     }
 
     /** The bytes that are counted now. */

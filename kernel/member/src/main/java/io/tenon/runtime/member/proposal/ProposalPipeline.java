@@ -8,8 +8,8 @@ import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Proposal.DropReason;
-import io.tenon.api.memory.HeapAccount;
 import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.HeapCounter;
 import io.tenon.api.proposal.Precondition;
 import io.tenon.api.proposal.SlowRequest;
 import io.tenon.api.request.ParsedSize;
@@ -24,7 +24,6 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
@@ -57,8 +56,7 @@ public final class ProposalPipeline {
     /** Dropped by consensus, to be proposed again at the next tick. */
     private final Queue<PendingRequest> dropped = new ConcurrentLinkedQueue<>();
     private final CurrentConsensus consensus = new CurrentConsensus();
-    private final AtomicLong waitingBytes = new AtomicLong();
-    private final HeapAccount account = HeapAccount.open(HeapBudget.PROPOSALS, waitingBytes::get);
+    private final HeapCounter memory;
     /** Taken by waiting requests, by their kind: a client that repeats alarms or compactions must not take the places of expiry. */
     private final AtomicLongArray reservedBytes = new AtomicLongArray(RequestKind.values().length);
     private final LongAdder failed = new LongAdder();
@@ -95,6 +93,7 @@ public final class ProposalPipeline {
         this.codec = codec;
         this.ids = ids;
         this.bounds = bounds;
+        memory = new HeapCounter(HeapBudget.PROPOSALS, bounds.mostWaitingBytes());
         this.environment = environment;
         clockNanos = environment.clockNanos;
         slow = new SlowRequestRecorder(clockNanos.getAsLong(), bounds.slowApply);
@@ -197,9 +196,7 @@ public final class ProposalPipeline {
         if (content.reservedBytes > 0) {
             return environment.check.checkAgain(content.kind, content.request);
         }
-        long allBytes = waitingBytes.get() + content.heapBytes;
-        boolean noRoom = (allBytes > bounds.mostWaitingBytes() || !account.admits(allBytes)) && !waiting.isEmpty();
-        if (noRoom || waiting.mappingCount() >= bounds.mostWaiting()) {
+        if (!memory.hasRoomFor(content.heapBytes) || waiting.mappingCount() >= bounds.mostWaiting()) {
             return Optional.of(Refusals.TOO_MANY_REQUESTS);
         }
         return environment.check.check(content.kind, content.request);
@@ -226,7 +223,7 @@ public final class ProposalPipeline {
     }
 
     private void account(Content content, int sign) {
-        waitingBytes.addAndGet(sign * content.heapBytes);
+        memory.take(sign * content.heapBytes);
         if (content.reservedBytes > 0) {
             reservedBytes.addAndGet(content.kind.ordinal(), sign * content.reservedBytes);
         }
@@ -354,7 +351,7 @@ public final class ProposalPipeline {
 
     /** Payload bytes of the waiting requests. Thread-safe. */
     public long waitingBytes() {
-        return waitingBytes.get();
+        return memory.usedBytes();
     }
 
     /** Proposals that were accepted and failed: timed out, given up, lost with the leader, or dropped because a queue was full. Thread-safe. */
