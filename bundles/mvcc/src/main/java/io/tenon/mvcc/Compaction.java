@@ -167,7 +167,7 @@ final class Compaction {
     void tick(ApplyContext context, long nowNanos) {
         long slices = slicesSince(lastTickNanos, nowNanos);
         lastTickNanos = OptionalLong.of(nowNanos);
-        if (hash instanceof HashStep.Wanted || !isFinished() && passWaits(context, nowNanos)) {
+        if (hash instanceof HashStep.Wanted || !isFinished() && !limitPass(context, nowNanos)) {
             return;
         }
         for (long slice = slices; slice > 0 && !areRowsGone(); slice--) {
@@ -179,9 +179,18 @@ final class Compaction {
         }
     }
 
-    /** A pass that has begun goes on while a later compaction waits. Otherwise successive waits could keep all rows. */
-    private boolean passWaits(ApplyContext context, long nowNanos) {
-        return results.keepers.needRows(keyspace, context.ports().events(), nowNanos) && passRevision > results.keepers.removedRevision();
+    /**
+     * Limits the pass to the compactions that no longer wait; false if all wait. A pass that has begun is within that limit, so it goes on while a later
+     * compaction waits. Otherwise successive waits could keep all rows.
+     */
+    private boolean limitPass(ApplyContext context, long nowNanos) {
+        results.keepers.releaseRows(keyspace, context.ports().events(), nowNanos);
+        long releasedRevision = results.keepers.removedRevision();
+        if (releasedRevision <= keyspace.finishedCompactRevision()) {
+            return false;
+        }
+        passRevision = Math.min(passRevision, releasedRevision);
+        return true;
     }
 
     private boolean areRowsGone() {

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * which rows are removed.
  */
 final class HistoryKeepers {
-    /** A compaction waits this long after its start, or after the last read of its rows by a consumer. */
+    /** A compaction waits this long after the start of its wait, or after the last read of its rows by a consumer. */
     static final Duration LONGEST_SAVING = Duration.ofSeconds(30);
     /** The limit of the whole wait, so that a slow client cannot keep a full store from shrinking. */
     static final Duration MAX_WAIT = Duration.ofMinutes(5);
@@ -40,11 +40,13 @@ final class HistoryKeepers {
     /** Time of the first tick since the keyspace was restored. */
     private OptionalLong startNanos = OptionalLong.empty();
     private final CatchUpCheck catchUp;
-    /** The last compaction that keepers were asked about. */
+    /**
+     * The last compaction that keepers were asked about. It waits while it is above {@link #removedRevision}. Later ones are asked about after it, so that each
+     * wait has its own limits, and frequent compactions do not change the question before consumers have answered it.
+     */
     private long askedRevision = MvccView.NEVER_COMPACTED;
     private List<CompletableFuture<?>> saving = List.of();
-    /** Empty while no compaction waits. */
-    private OptionalLong waitStartNanos = OptionalLong.empty();
+    private long waitStartNanos;
     private long progressNanos;
     /** Of the reads since the last tick of a wait. */
     private final AtomicLong lowestReadRevision = new AtomicLong(Long.MAX_VALUE);
@@ -91,7 +93,6 @@ final class HistoryKeepers {
         askedRevision = keyspace.finishedCompactRevision();
         removedRevision = askedRevision;
         retainedRevision = keyspace.compactRevision();
-        waitStartNanos = OptionalLong.empty();
         saving = List.of();
         startNanos = OptionalLong.empty();
         catchUp.restart();
@@ -123,30 +124,37 @@ final class HistoryKeepers {
     }
 
     /**
-     * Whether the rows of a compaction must stay, because a keeper is starting or saving values, or a consumer has yet to read a large revision. Called at each
-     * tick of an unfinished compaction.
+     * Advances {@link #removedRevision} to the compactions whose rows need not stay. Rows stay while a keeper is starting or saving values, or a consumer has
+     * yet to read a large revision. Called at each tick of an unfinished compaction.
      */
-    boolean needRows(Keyspace keyspace, RevisionConsumer watchers, long nowNanos) {
-        if (isKeeperStarting(nowNanos)) {
+    void releaseRows(Keyspace keyspace, RevisionConsumer watchers, long nowNanos) {
+        while (removedRevision < keyspace.compactRevision() && !isKeeperStarting(nowNanos)) {
+            if (askedRevision == removedRevision) {
+                ask(keyspace.compactRevision(), keyspace.revision(), nowNanos);
+            }
+            if (waits(watchers, nowNanos)) {
+                return;
+            }
+            saving = List.of();
+            removedRevision = askedRevision;
+            retainedRevision = askedRevision;
+        }
+    }
+
+    private boolean waits(RevisionConsumer watchers, long nowNanos) {
+        boolean isUnread = isUnread(watchers, askedRevision);
+        if (!isUnread && saving.stream().allMatch(CompletableFuture::isDone)) {
+            return false;
+        }
+        if (lowestReadRevision.getAndSet(Long.MAX_VALUE) <= askedRevision) {
+            progressNanos = nowNanos;
+        }
+        if (nowNanos - progressNanos < LONGEST_SAVING.toNanos() && nowNanos - waitStartNanos < MAX_WAIT.toNanos()) {
             return true;
         }
-        long compactRevision = keyspace.compactRevision();
-        if (askedRevision != compactRevision) {
-            ask(compactRevision, keyspace.revision(), nowNanos);
-        }
-        boolean isUnread = isUnread(watchers, compactRevision);
-        if (isUnread || !saving.stream().allMatch(CompletableFuture::isDone)) {
-            if (mayWait(compactRevision, nowNanos)) {
-                return true;
-            }
-            LOG.warn("a compaction has waited too long for {}, and removes the rows revision={} waited-seconds={}",
-                    isUnread ? "a watcher or the backup to read a large revision" : "a history keeper to save deleted values", compactRevision,
-                    TimeUnit.NANOSECONDS.toSeconds(nowNanos - waitStartNanos.orElseThrow()));
-        }
-        waitStartNanos = OptionalLong.empty();
-        saving = List.of();
-        removedRevision = compactRevision;
-        retainedRevision = compactRevision;
+        LOG.warn("a compaction has waited too long for {}, and removes the rows revision={} waited-seconds={}",
+                isUnread ? "a watcher or the backup to read a large revision" : "a history keeper to save deleted values", askedRevision,
+                TimeUnit.NANOSECONDS.toSeconds(nowNanos - waitStartNanos));
         return false;
     }
 
@@ -162,17 +170,10 @@ final class HistoryKeepers {
         return needed[0];
     }
 
-    /** A further compaction does not renew the limits, or frequent ones would wait for ever. */
-    private boolean mayWait(long compactRevision, long nowNanos) {
-        if (lowestReadRevision.getAndSet(Long.MAX_VALUE) <= compactRevision || waitStartNanos.isEmpty()) {
-            progressNanos = nowNanos;
-        }
-        waitStartNanos = OptionalLong.of(waitStartNanos.orElse(nowNanos));
-        return nowNanos - progressNanos < LONGEST_SAVING.toNanos() && nowNanos - waitStartNanos.getAsLong() < MAX_WAIT.toNanos();
-    }
-
     private void ask(long compactRevision, long newestRevision, long nowNanos) {
         askedRevision = compactRevision;
+        waitStartNanos = nowNanos;
+        progressNanos = nowNanos;
         List<CompletableFuture<?>> asked = new ArrayList<>();
         for (KeeperGroup group : List.of(ofDeletions, ofRevisions)) {
             group.tell(nowNanos, newestRevision);

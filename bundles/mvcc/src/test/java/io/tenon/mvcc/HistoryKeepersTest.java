@@ -24,8 +24,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
@@ -196,6 +198,50 @@ class HistoryKeepersTest {
         tickFor(node, 20);
         earlier.answer();
         assertEquals(400, node.past.readRetained(Place.of(400), 1, 1).revisions().getFirst().revision());
+    }
+
+    @Test
+    void stalledConsumerDoesNotUseUpTheWaitOfALaterCompaction() {
+        MvccNode node = compactedAt(4, new RecordingKeeper());
+        RecordingKeeper backup = keeperOfRevisions();
+        backup.unreadRevision = 5;
+        node.mvcc.bindKeeper(backup);
+        tickFor(node, (int) HistoryKeepers.LONGEST_SAVING.toSeconds() - 4);
+        node.put("c", "1");
+        node.compact(CompactionRequest.newBuilder().setRevision(6).build()).answer();
+        tickFor(node, (int) HistoryKeepers.LONGEST_SAVING.toSeconds() - 4);
+        assertEquals(4, node.past.retainedRevision());
+        assertTrue(node.past.retainedBefore(MvccNode.bytes("a"), 3).isEmpty(), "the first compaction is carried out");
+        assertTrue(node.past.retainedBefore(MvccNode.bytes("b"), 5).isPresent());
+        tickFor(node, 10);
+        assertTrue(node.mvcc.isAtRest());
+    }
+
+    @Test
+    void compactionsInEveryTickProgressIfAnswersTakeATick() {
+        Set<List<Long>> questions = new HashSet<>();
+        MvccNode node = node(new HistoryKeeper() {
+            @Override
+            public boolean needsRevisions(long from, long to) {
+                return questions.add(List.of(from, to));
+            }
+
+            @Override
+            public void advanced(News news) {
+            }
+
+            @Override
+            public CompletionStage<?> compacting(long revision) {
+                return CompletableFuture.completedStage(revision);
+            }
+        });
+        for (int revision = 2; revision < 50; revision++) {
+            node.put("a", "1");
+            node.compact(CompactionRequest.newBuilder().setRevision(revision).build()).answer();
+            node.workers.runAll();
+            node.state.tick(MvccNode.TICK_NANOS);
+        }
+        assertTrue(node.past.retainedBefore(MvccNode.bytes("a"), 40).isEmpty());
     }
 
     @Test

@@ -35,7 +35,8 @@ public interface HistoryKeeper extends RevisionConsumer {
 
     /**
      * A compaction was applied, and its rows are still there: {@link io.tenon.api.kv.KeyHistory#deleted} reads them. They are removed when the returned stage
-     * is complete, and after 30 seconds in any case. {@link #advanced} has told every deletion up to the revision before.
+     * is complete, and after 30 seconds in any case. {@link #advanced} has told every deletion up to the revision before. Of the compactions
+     * that are applied while an earlier one waits, only the newest is told, after that wait.
      *
      * @param revision of the compaction
      */

@@ -7,8 +7,8 @@ package io.tenon.spi.state;
 public interface RevisionConsumer {
 
     /**
-     * True if the consumer may still have to read a revision in {@code [from, to)}. Called on the apply loop at each tick while a compaction waits; returns at
-     * once.
+     * True if the consumer may still have to read a revision in {@code [from, to)}. Called on the apply loop at each tick while a compaction waits, with the
+     * same revisions until the result is false or the wait ends; returns at once.
      */
     default boolean needsRevisions(long from, long to) {
         return false;
