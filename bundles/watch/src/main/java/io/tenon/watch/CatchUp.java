@@ -234,7 +234,7 @@ final class CatchUp {
                 continue; // cancelled meanwhile
             }
             watcher.place(Place.LATE);
-            if (watcher.cursor() < outcome.compactRevision() || found.isLost()) {
+            if (watcher.cursor() < outcome.firstReadable() || found.isLost()) {
                 remove(watcher);
                 registry.cancel(watcher, replies.compacted(watcher.spec().id(), Math.max(outcome.compactRevision(), watcher.cursor() + 1)));
             } else {

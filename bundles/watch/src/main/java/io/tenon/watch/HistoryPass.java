@@ -30,6 +30,7 @@ final class HistoryPass {
     private final List<LateWatcher> members;
     private final WatcherIndex<LateWatcher> index = new WatcherIndex<>();
     private final IdentityHashMap<EncodedChange, Optional<ByteString>> readAhead = new IdentityHashMap<>();
+    private long firstReadable = -1;
     private long compactRevision = -1;
     private int collected;
     /** The memory of the collected events, with their previous values. An event that several watchers share counts once. */
@@ -120,7 +121,7 @@ final class HistoryPass {
     }
 
     private PassOutcome outcome(long nextRevision, long current) {
-        return new PassOutcome(members.stream().map(member -> member.found(nextRevision)).toList(), current, compactRevision);
+        return new PassOutcome(members.stream().map(member -> member.found(nextRevision)).toList(), current, firstReadable, compactRevision);
     }
 
     /** One of the methods of {@link KeyHistory} that read a page. */
@@ -138,10 +139,11 @@ final class HistoryPass {
         return readStore(past.history()::retainedRevision, past.history()::readRetained);
     }
 
-    private PassOutcome readStore(LongSupplier firstReadable, PageSource pages) {
+    private PassOutcome readStore(LongSupplier limit, PageSource pages) {
         while (true) {
-            long before = compactRevision;
-            compactRevision = firstReadable.getAsLong();
+            long before = firstReadable;
+            firstReadable = limit.getAsLong();
+            compactRevision = past.history().compactRevision();
             long from = firstCursor();
             if (from == Long.MAX_VALUE) {
                 return outcome(0, past.history().revision());
@@ -151,7 +153,7 @@ final class HistoryPass {
                 page = read(pages, Place.of(from), WatchLimits.MOST_PASS_REVISIONS);
             } catch (RefusedException e) {
                 // A compaction came between the two reads: read again. Any other refusal is retried later.
-                if (!e.refusal().equals(Refusals.COMPACTED) || compactRevision == before) {
+                if (!e.refusal().equals(Refusals.COMPACTED) || firstReadable == before) {
                     throw e;
                 }
                 continue;
@@ -231,7 +233,7 @@ final class HistoryPass {
     }
 
     private boolean live(LateWatcher lateWatcher) {
-        return lateWatcher.cursor >= compactRevision;
+        return lateWatcher.cursor >= firstReadable;
     }
 
     private long firstCursor() {
@@ -277,7 +279,7 @@ final class HistoryPass {
 
         private List<ByteString> withPrevious() {
             if (withPrevious.isEmpty()) {
-                Optional<ByteString> before = revision <= compactRevision ? Optional.empty() : readAhead.containsKey(change) ? readAhead.remove(change)
+                Optional<ByteString> before = revision <= firstReadable ? Optional.empty() : readAhead.containsKey(change) ? readAhead.remove(change)
                         : past.blockingTasks().shortReads().timed(() -> past.history().retainedBefore(change.key(), revision));
                 int valueBytes = before.map(ByteString::size).orElse(0);
                 previousBytes += valueBytes;

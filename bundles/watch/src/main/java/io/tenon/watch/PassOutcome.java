@@ -9,9 +9,10 @@ import java.util.Optional;
  * The result of a pass for its late watchers.
  *
  * @param current         the newest revision when it was read
- * @param compactRevision watchers whose cursor is below it are compacted
+ * @param firstReadable   watchers whose cursor is below it are cancelled as compacted
+ * @param compactRevision the revision that these watchers are told; above {@code firstReadable} while a compaction waits
  */
-record PassOutcome(List<Found> members, long current, long compactRevision) {
+record PassOutcome(List<Found> members, long current, long firstReadable, long compactRevision) {
 
     /**
      * @param events       the next events of the watcher

@@ -28,17 +28,17 @@ final class StoredPass {
     }
 
     PassOutcome read() {
-        long compactRevision = past.history().retainedRevision();
+        long retainedRevision = past.history().retainedRevision();
         List<Found> found = new ArrayList<>();
         for (Member member : members) {
             long revision = member.stored.from().revision();
-            if (revision < compactRevision || member.readsStore || heldBytes >= WatchLimits.MOST_PASS_BYTES) {
+            if (revision < retainedRevision || member.readsStore || heldBytes >= WatchLimits.MOST_PASS_BYTES) {
                 found.add(new Found(member.watcher, List.of(), Optional.of(member.stored), revision));
             } else {
                 found.add(readPart(member));
             }
         }
-        return new PassOutcome(found, past.history().revision(), compactRevision);
+        return new PassOutcome(found, past.history().revision(), retainedRevision, past.history().compactRevision());
     }
 
     private Found readPart(Member member) {

@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One revision has more changes than the log lists, and more events than a pass holds. */
 class LargeRevisionTest {
@@ -269,6 +271,24 @@ class LargeRevisionTest {
         world.engine().writable(stream);
         world.settle();
         assertEquals(List.of(world.keyspace.visible()), sink.take().stream().map(WatchReply::compactRevision).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void cancelledWatcherIsToldOfACompactionThatWaits(boolean isLateBefore) {
+        long stream = watch(sink, "j", "l");
+        sink.slow(true);
+        if (isLateBefore) {
+            world.put("j", "");
+            world.put("j", "");
+            world.settle();
+        }
+        deleteAll();
+        world.put("z", "");
+        world.keyspace.compact(world.keyspace.visible());
+        scheduleCompaction();
+        resume(stream);
+        assertEquals(world.keyspace.compacted(), sink.take().getLast().compactRevision());
     }
 
     @Test
