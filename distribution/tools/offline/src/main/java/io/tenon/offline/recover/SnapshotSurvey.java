@@ -118,7 +118,7 @@ final class SnapshotSurvey {
         }
     }
 
-    /** The file itself, or a copy without the partial revision that the database of a member has between the commits of a large deletion. */
+    /** The file itself, or a copy without the partial revision that the database of a member has between the commits of a large revision. */
     private Path withWholeRevisions(SnapshotFile snapshot) throws IOException {
         try (BoltFile database = BoltFile.open(snapshot.path())) {
             if (database.value(Contents.bytes(Bucket.META.bucketName()), Contents.bytes(SplitCommit.MARKER_NAME)).isEmpty()) {

@@ -122,8 +122,8 @@ public final class SplitCommit {
                     RowKeys.main(firstKey), rows);
         } else {
             // Later rows follow those of the interrupted commit, so none may be removed.
-            LOG.warn("a large deletion was interrupted, and another program has continued this store, so its revisions may differ from those of "
-                    + "other members; compare them with \"etcdctl endpoint hashkv --cluster\" from-revision={}", RowKeys.main(firstKey));
+            LOG.warn("the saving of a large deletion or transaction was interrupted, and another program has continued this store, so its revisions may "
+                    + "differ from those of other members; compare them with \"etcdctl endpoint hashkv --cluster\" from-revision={}", RowKeys.main(firstKey));
         }
         ImportBatch last = new ImportBatch();
         last.change(Bucket.META, MARKER, Optional.empty());
@@ -134,8 +134,8 @@ public final class SplitCommit {
     private static byte[] firstKeyOf(byte[] marker) throws EngineException {
         int format = marker.length == 0 ? 0 : Byte.toUnsignedInt(marker[0]);
         if (format > FORMAT) {
-            throw new EngineException("a newer version of Tenon has left a large deletion unfinished in this store: meta/" + MARKER_NAME + " has format "
-                    + format + ", and this version reads format " + FORMAT + "; run the newer version until the member has caught up");
+            throw new EngineException("a newer version of Tenon has left a large deletion or transaction unfinished in this store: meta/" + MARKER_NAME
+                    + " has format " + format + ", and this version reads format " + FORMAT + "; run the newer version until the member has caught up");
         }
         byte[] firstKey = Arrays.copyOfRange(marker, Math.min(MARKER_HEADER_BYTES, marker.length), marker.length);
         if (format != FORMAT || !RowKeys.isWellFormed(firstKey)) {
