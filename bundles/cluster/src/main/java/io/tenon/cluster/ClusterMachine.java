@@ -325,12 +325,15 @@ public final class ClusterMachine extends MemberCalls implements StateMachine, A
     @Override
     public ByteString snapshotData() {
         V2Port tree = ports.orElseThrow().v2();
-        return V2StoreJson.write(state.membership(), tree.index(), tree.snapshotNodes());
+        return tree.isSnapshotComplete() ? V2StoreJson.write(state.membership(), tree.index(), tree.snapshotNodes())
+                : V2StoreJson.writeIncomplete(state.membership(), tree.index(), tree.snapshotNodes());
     }
 
     @Override
     public ByteString snapshotDataWithoutV2Keys() {
-        return V2StoreJson.write(state.membership(), ports.orElseThrow().v2().index(), new TreeMap<>());
+        V2Port tree = ports.orElseThrow().v2();
+        boolean isEmpty = tree.isSnapshotComplete() && tree.snapshotBytes() == 0;
+        return isEmpty ? snapshotData() : V2StoreJson.writeIncomplete(state.membership(), tree.index(), new TreeMap<>());
     }
 
     @Override

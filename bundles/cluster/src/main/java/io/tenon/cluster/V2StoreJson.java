@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
+import io.tenon.api.v2.OmittedV2Keys;
 import io.tenon.spi.state.V2Port;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,17 @@ final class V2StoreJson {
         if (treeIndex > store.currentIndex || !others.isEmpty()) {
             store.goOnFrom(treeIndex);
         }
+        return store.text(others);
+    }
+
+    /** As {@link #write}, with the marker that the tree has more keys than {@code others}. */
+    static ByteString writeIncomplete(Membership membership, long treeIndex, SortedMap<String, ByteString> others) {
+        V2StoreJson store = of(membership);
+        long index = store.currentIndex;
+        store.create(OmittedV2Keys.PATH, "");
+        // The marker is no change of the tree.
+        store.currentIndex = index;
+        store.goOnFrom(treeIndex);
         return store.text(others);
     }
 

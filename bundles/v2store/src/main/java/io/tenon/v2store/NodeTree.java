@@ -6,6 +6,7 @@ import io.tenon.api.v2.V2Event;
 import io.tenon.api.v2.V2LargeAnswer;
 import io.tenon.api.v2.V2Node;
 import io.tenon.api.v2.V2Result;
+import io.tenon.api.v2.V2Sizes;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -22,7 +23,6 @@ final class NodeTree {
     private static final String KEYS = "/1";
     /** The roots of the name spaces; {@code /0} is the membership's. */
     private static final List<String> READ_ONLY = List.of(NodePaths.ROOT, "/0", KEYS);
-    static final long NODE_BYTES = 250;
     /** Limits for an answer from a tree with long paths: each node in it has its whole path, and it is written level by level on a usual stack. */
     private static final int MOST_ANSWER_LEVELS = 1000;
     private static final long MOST_ANSWER_BYTES = HeapBudget.V2_STORE.bytes() / 8;
@@ -119,7 +119,7 @@ final class NodeTree {
     }
 
     private void count(StoreNode node, int sign) {
-        bytes += sign * (NODE_BYTES + node.stringBytes());
+        bytes += sign * (V2Sizes.NODE_BYTES + node.stringBytes());
         if (node.hasLongPath()) {
             longPathTextBytes += sign * StoreJson.sizeBytes(node);
         } else {
@@ -167,6 +167,20 @@ final class NodeTree {
         count(node, 1);
         if (node.expireNanos != StoreNode.NEVER) {
             expiring.add(node);
+        }
+    }
+
+    /** Adds a node of another version of this tree, unless this tree has a newer one, or a file in the place of its directory. */
+    void merge(String directory, StoreNode node, Changes changes) {
+        Optional<StoreNode> parent = Optional.of(root);
+        for (String name : NodePaths.names(directory)) {
+            parent = parent.flatMap(at -> at.child(name)).filter(StoreNode::isDirectory);
+        }
+        Optional<StoreNode> there = parent.flatMap(at -> at.child(node.name()));
+        if (parent.isPresent() && there.filter(own -> own.isDirectory() || own.modified >= node.modified).isEmpty()) {
+            there.ifPresent(old -> take(old, changes));
+            load(parent.get(), node);
+            changes.written(node);
         }
     }
 

@@ -11,6 +11,7 @@ import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
 import io.tenon.api.text.JsonStrings;
 import io.tenon.api.v2.V2Node;
+import io.tenon.api.v2.V2Sizes;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -34,8 +35,6 @@ final class StoreJson {
     /** Two levels for each part of a path: more than members of etcd accept, and no more than the stack of a loop holds. */
     private static final int MAX_DEPTH = 100_000;
     private static final int CHUNK_CHARS = 32 << 10;
-    /** The names and the punctuation of a node's fields, with the longest numbers and the longest time. */
-    private static final int FIELDS_BYTES = 162;
 
     private StoreJson() {
     }
@@ -53,7 +52,7 @@ final class StoreJson {
 
     /** An upper bound for the text of a node in its directory, without its children. */
     static long sizeBytes(StoreNode node) {
-        return FIELDS_BYTES + JsonStrings.GO.sizeBytes(node.name()) + node.escapedPathBytes() + JsonStrings.GO.sizeBytes(node.value);
+        return V2Sizes.FIELDS_BYTES + JsonStrings.GO.sizeBytes(node.name()) + node.escapedPathBytes() + JsonStrings.GO.sizeBytes(node.value);
     }
 
     private static final class ChunkWriter {

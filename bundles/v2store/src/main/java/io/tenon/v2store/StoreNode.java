@@ -2,6 +2,7 @@ package io.tenon.v2store;
 
 import io.tenon.api.text.JsonStrings;
 import io.tenon.api.v2.V2Node;
+import io.tenon.api.v2.V2Sizes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,11 +21,10 @@ final class StoreNode {
     /** {@link #expireNanos} of a node that does not expire. */
     static final long NEVER = 0;
     /** A longer path is put together from the names when it is needed. */
-    static final int MOST_KEPT_BYTES = 4096;
+    static final int MOST_KEPT_BYTES = V2Sizes.MAX_KEPT_PATH_BYTES;
 
     /** Names and numbers of a node as text. */
     private static final long FIELDS_BYTES = 150;
-    private static final char LAST_OF_LATIN_1 = 0xff;
 
     final V2Node.Kind kind;
     final long created;
@@ -88,17 +88,7 @@ final class StoreNode {
 
     /** The heap that the name, the path and the value take. */
     long stringBytes() {
-        return heapBytes(name) + (path == null ? 0 : heapBytes(path)) + heapBytes(value);
-    }
-
-    /** One character beyond Latin-1 makes the JVM use two bytes for each. */
-    private static long heapBytes(String text) {
-        for (int at = 0; at < text.length(); at++) {
-            if (text.charAt(at) > LAST_OF_LATIN_1) {
-                return 2L * text.length();
-            }
-        }
-        return text.length();
+        return V2Sizes.heapBytes(name) + (path == null ? 0 : V2Sizes.heapBytes(path)) + V2Sizes.heapBytes(value);
     }
 
     boolean hasLongPath() {

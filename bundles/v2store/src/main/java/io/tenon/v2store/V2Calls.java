@@ -9,6 +9,7 @@ import io.tenon.api.config.Compat;
 import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.api.v2.V2Result;
+import io.tenon.api.v2.V2Sizes;
 import io.tenon.api.v2.V2Tree;
 import io.tenon.api.v2.V2Watch;
 import io.tenon.api.v2.V2Watcher;
@@ -102,7 +103,7 @@ abstract class V2Calls implements V2Tree {
 
     /** Limits for requests that this member logs. Every member has the tree and its text for a snapshot in its heap, and walks it recursively. Thread-safe. */
     private record RequestLimits(LongSupplier treeBytes, long mostBytes) {
-        static final int MOST_PATH_BYTES = 4096;
+        static final int MOST_PATH_BYTES = V2Sizes.MAX_KEPT_PATH_BYTES;
         static final int MOST_LEVELS = 100;
 
         /** The reason to refuse a request, or empty. Reads and deletions have no limit, because members of etcd may have logged longer paths. */

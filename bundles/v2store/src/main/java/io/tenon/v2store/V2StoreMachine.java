@@ -6,13 +6,16 @@ import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.StatusCode;
 import io.tenon.api.consensus.ConfChange;
+import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.memory.StateTooLargeException;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
+import io.tenon.api.v2.OmittedV2Keys;
 import io.tenon.api.v2.V2Error;
 import io.tenon.api.v2.V2Event;
+import io.tenon.api.v2.V2Sizes;
 import io.tenon.api.v2.V2Tree;
 import io.tenon.spi.state.ApplyContext;
 import io.tenon.spi.state.Handover;
@@ -36,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.osgi.service.component.annotations.Activate;
@@ -66,6 +70,12 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
     private boolean behind;
     /** The members at the next missed entry. */
     private MemberReplay past = MemberReplay.UNCHECKED;
+    /** Only a tree that a snapshot may lack has this row. */
+    private Optional<LastChange> lastChange = Optional.empty();
+    /** The rows have the effects of the missed entries up to this one. */
+    private long keptEntryIndex;
+    /** The rows have the effect of the entry that is being replayed. */
+    private boolean isEntryKept;
     private boolean leads;
     private volatile boolean syncing;
     private long syncAtNanos;
@@ -110,10 +120,11 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
     public void restore(EngineView view, Ports ports) {
         tree.clear();
         rows.beginAnew();
+        lastChange = Optional.empty();
         long[] unloadedBytes = {0};
         view.scanVerified(Bucket.TENON_V2, (key, value) -> {
             if (tree.bytes() > StateTooLargeException.maxLoadedBytes()) {
-                unloadedBytes[0] += NodeTree.NODE_BYTES + key.length + value.length;
+                unloadedBytes[0] += V2Sizes.NODE_BYTES + key.length + value.length;
             } else {
                 load(key, value);
             }
@@ -140,6 +151,8 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
     private void load(byte[] key, byte[] value) {
         if (Arrays.equals(key, NodeRowCodec.INDEX_KEY)) {
             tree.index(NodeRowCodec.readIndex(value));
+        } else if (Arrays.equals(key, LastChange.KEY)) {
+            lastChange = Optional.of(LastChange.read(value));
         } else if (NodeRowCodec.isNode(key)) {
             rows.load(tree, key, value);
         }
@@ -147,13 +160,55 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
 
     /** A store without an index gets the tree from the snapshot's message and the log, as one that etcd has made. */
     @Override
-    public void forgetRows(ApplyContext context) {
+    public void forgetRows(ApplyContext context, Snapshot snapshot) {
+        if (!tree.isEmpty() && OmittedV2Keys.isMarkedIn(snapshot.data())) {
+            keepRows(context, snapshot);
+            return;
+        }
         NodeTree.Changes changes = rows.changes(context);
         tree.root().children().forEach(space -> remove(space, changes));
         context.delete(Bucket.TENON_V2, NodeRowCodec.INDEX_KEY);
+        deleteLastChange(context);
         tree.clear();
         tree.index(0);
         watcherHub.beginAnew();
+    }
+
+    /**
+     * The rows have the only copy of some keys, so the tree continues from them with the entries that etcd has applied. If their place in the log is unknown,
+     * no entry is replayed, because a request may have another effect the second time.
+     */
+    private void keepRows(ApplyContext context, Snapshot snapshot) {
+        boolean isAfterSnapshot = Long.compareUnsigned(tree.index(), StoreJson.readIndex(snapshot.data())) > 0;
+        keptEntryIndex = lastChange.filter(change -> change.treeIndex() == tree.index()).map(LastChange::entryIndex)
+                .orElse(isAfterSnapshot ? context.mark().index() : snapshot.index());
+        LOG.warn("etcd has used this directory, and has not seen all keys of the v2 API, because the snapshot lacks them; the member keeps its rows "
+                + "replayed-after={}", Math.max(keptEntryIndex, snapshot.index()));
+        if (keptEntryIndex <= snapshot.index()) {
+            merge(context, snapshot.data());
+        } else {
+            readMessage(context, snapshot.data(), _ -> { });
+        }
+    }
+
+    /** Adds the nodes of a message that lacks keys, and removes none. */
+    private void merge(ApplyContext context, ByteString data) {
+        NodeTree.Changes changes = rows.changes(context);
+        readMessage(context, data, row -> tree.merge(directoryOf(row), row.node(), changes));
+        index(context, Math.max(tree.index(), StoreJson.readIndex(data)));
+    }
+
+    /** Reads a message, and prepares the replay of the entries after it. */
+    private void readMessage(ApplyContext context, ByteString data, Consumer<NodeRowCodec.Row> nodes) {
+        Map<String, String> members = new HashMap<>();
+        StoreJson.read(data, nodes, member -> members.put(member.path(), member.node().value));
+        watcherHub.beginAnew();
+        past = context.ports().membership().replay(members);
+        behind = true;
+    }
+
+    private static String directoryOf(NodeRowCodec.Row ofMessage) {
+        return ((NodeRowCodec.Directory.Path) ofMessage.directory()).path();
     }
 
     /** If the message has a newer tree than the rows, it comes from a member of etcd, which stores the tree only there. */
@@ -169,21 +224,17 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
         if (Long.compareUnsigned(index, tree.index()) <= 0) {
             return;
         }
+        if (OmittedV2Keys.isMarkedIn(data)) {
+            merge(context, data);
+            return;
+        }
         List<NodeRowCodec.Row> nodes = new ArrayList<>();
-        Map<String, String> members = new HashMap<>();
-        StoreJson.read(data, nodes::add, member -> members.put(member.path(), member.node().value));
+        readMessage(context, data, nodes::add);
         NodeTree.Changes changes = rows.changes(context);
         tree.root().children().forEach(space -> remove(space, changes));
         tree.clear();
-        for (NodeRowCodec.Row row : nodes) {
-            if (row.directory() instanceof NodeRowCodec.Directory.Path(String directory)) {
-                changes.written(tree.load(directory, row.node()));
-            }
-        }
+        nodes.forEach(row -> changes.written(tree.load(directoryOf(row), row.node())));
         index(context, index);
-        watcherHub.beginAnew();
-        past = context.ports().membership().replay(members);
-        behind = true;
         LOG.info("v2 tree taken from a snapshot's message index={} nodes={}", index, nodes.size());
     }
 
@@ -193,13 +244,18 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
     }
 
     @Override
+    public void onReplay(long entryIndex) {
+        isEntryKept = entryIndex <= keptEntryIndex;
+    }
+
+    @Override
     public void missed(ApplyContext context, RequestKind kind, InternalRaftRequest request) {
         switch (kind) {
-            case CLUSTER_VERSION_SET, CLUSTER_MEMBER_ATTR_SET -> mirrored(context, past.apply(kind, request));
+            case CLUSTER_VERSION_SET, CLUSTER_MEMBER_ATTR_SET -> missedMirrored(context, past.apply(kind, request));
             case V2 -> {
                 if (isMemberships(request.getV2())) {
-                    mirrored(context, past.apply(kind, request));
-                } else {
+                    missedMirrored(context, past.apply(kind, request));
+                } else if (!isEntryKept) {
                     missed(context, request.getV2());
                 }
             }
@@ -221,12 +277,19 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
 
     @Override
     public void missed(ApplyContext context, ConfChange change) {
-        mirrored(context, past.apply(change));
+        missedMirrored(context, past.apply(change));
+    }
+
+    private void missedMirrored(ApplyContext context, int changes) {
+        if (!isEntryKept) {
+            mirrored(context, changes);
+        }
     }
 
     @Override
     public void caughtUp() {
         behind = false;
+        keptEntryIndex = 0;
         past = MemberReplay.UNCHECKED;
     }
 
@@ -265,6 +328,19 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
         tree.index(index);
         watcherHub.history().trim(index);
         context.put(Bucket.TENON_V2, NodeRowCodec.INDEX_KEY, NodeRowCodec.index(index));
+        if (tree.textBytes(StoreJson.Scope.EVERYTHING) > OmittedV2Keys.MAX_COMPLETE_BYTES) {
+            lastChange = Optional.of(new LastChange(index, context.mark().index()));
+            context.put(Bucket.TENON_V2, LastChange.KEY, lastChange.get().toBytes());
+        } else {
+            deleteLastChange(context);
+        }
+    }
+
+    private void deleteLastChange(ApplyContext context) {
+        if (lastChange.isPresent()) {
+            context.delete(Bucket.TENON_V2, LastChange.KEY);
+            lastChange = Optional.empty();
+        }
     }
 
     @Override
@@ -287,7 +363,7 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
     public SortedMap<String, ByteString> snapshotNodes() {
         SortedMap<String, ByteString> nodes = new TreeMap<>();
         StoreJson.Scope scope = snapshotScope();
-        if (scope != StoreJson.Scope.EVERYTHING) {
+        if (!isSnapshotComplete()) {
             LOG.warn("the message of a snapshot leaves out {}: their text needs a heap of {} MiB (TENON_HEAP)",
                     fitsSnapshot() ? "the keys of the v2 API with paths of more than " + StoreNode.MOST_KEPT_BYTES + " bytes" : "all keys of the v2 API",
                     Math.ceilDiv(HeapBudget.V2_STORE.heapBytesFor(tree.textBytes(StoreJson.Scope.EVERYTHING)), 1 << 20));
@@ -299,7 +375,12 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
     }
 
     private StoreJson.Scope snapshotScope() {
-        return tree.textBytes(StoreJson.Scope.EVERYTHING) <= MAX_TEXT_BYTES ? StoreJson.Scope.EVERYTHING : StoreJson.Scope.SHORT_PATHS;
+        return isSnapshotComplete() ? StoreJson.Scope.EVERYTHING : StoreJson.Scope.SHORT_PATHS;
+    }
+
+    @Override
+    public boolean isSnapshotComplete() {
+        return tree.textBytes(StoreJson.Scope.EVERYTHING) <= MAX_TEXT_BYTES;
     }
 
     @Override
@@ -366,6 +447,7 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
         }
         List<List<byte[]>> given = new ArrayList<>();
         tree.root().children().forEach(space -> addRows(space, given));
+        lastChange.ifPresent(change -> given.add(List.of(LastChange.KEY, change.toBytes())));
         return Optional.of(new Handover(id(), HANDOVER_FORMAT, List.of(tree.index(), given, watcherHub.history().oldest(), watcherHub.history().all())));
     }
 

@@ -11,6 +11,7 @@ import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.v2.V2Event;
 import io.tenon.api.v2.V2LargeAnswer;
 import io.tenon.api.v2.V2Result;
+import io.tenon.api.v2.V2Sizes;
 import io.tenon.testkit.Allocations;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
@@ -58,6 +59,17 @@ class TreeMemoryTest {
             assertEquals((double) sizeBytes, (double) node.machine.reservedHeapBytes(), 200);
         }
         assertEquals(node.machine.reservedHeapBytes(), node.restarted().machine.reservedHeapBytes());
+    }
+
+    @Test
+    void sizeOfAWriteCoversTheGrowthOfTheState() {
+        for (String text : List.of("plain", "\u0001<\"", "😀ü\u2028€")) {
+            String path = "/1" + ("/" + text.repeat(10)).repeat(20);
+            long before = node.machine.heapBytes() + node.machine.reservedHeapBytes();
+            node.put(path, text.repeat(10_000));
+            long unusedBytes = V2Sizes.writeBytes(path, text.repeat(10_000)) - (node.machine.heapBytes() + node.machine.reservedHeapBytes() - before);
+            assertTrue(unusedBytes >= 0 && unusedBytes < 1000, unusedBytes + " bytes");
+        }
     }
 
     @Test

@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
+import io.tenon.api.consensus.ConfState;
+import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.v2.OmittedV2Keys;
 import io.tenon.api.v2.V2Error;
 import io.tenon.api.v2.V2Event;
 import io.tenon.spi.state.Handover;
@@ -109,10 +113,54 @@ class V2StoreMachineTest {
                 + "{\"k\":{\"Path\":\"/1/k\",\"Value\":\"v\"}}}}},\"CurrentIndex\":3}";
         node.takeSnapshot(json);
         assertFalse(node.machine.isBehind(), "the rows are newer");
-        node.node.within(node.machine::forgetRows);
+        node.node.within(context -> node.machine.forgetRows(context, snapshot(1, json)));
         node.takeSnapshot(json);
         assertTrue(node.machine.isBehind());
         assertEquals(List.of("/1", "/1/k", "index"), keys(node));
+        assertEquals(node.told(), node.restarted().told());
+    }
+
+    private static Snapshot snapshot(long index, String json) {
+        return new Snapshot(index, 1, ConfState.EMPTY, ByteString.copyFromUtf8(json));
+    }
+
+    private static String incomplete(long treeIndex, String keys) {
+        return "{\"Root\":{\"Children\":{\"0\":{\"Path\":\"/0\",\"Children\":{\"m\":{\"Path\":\"" + OmittedV2Keys.PATH + "\"}}},"
+                + "\"1\":{\"Path\":\"/1\",\"Children\":{" + keys + "}}}},\"CurrentIndex\":" + treeIndex + "}";
+    }
+
+    @Test
+    void rowsThatTheSnapshotLacksContinueWithTheEntriesOfEtcd() {
+        V2StoreNode before = new V2StoreNode(3);
+        Request post = Request.newBuilder().setMethod("POST").setPath("/1/queue").setVal("v").build();
+        before.put("/1/large", "<".repeat(200_000));
+        before.apply(post);
+        V2StoreNode node = before.restarted();
+        long[] lastEntry = {0};
+        before.node.within(context -> lastEntry[0] = context.mark().index());
+        node.node.within(context -> node.machine.forgetRows(context, snapshot(lastEntry[0] - 1, incomplete(4, ""))));
+        node.takeSnapshot(incomplete(4, ""));
+        assertTrue(node.machine.isBehind());
+        for (long entry = lastEntry[0]; entry <= lastEntry[0] + 1; entry++) {
+            node.machine.onReplay(entry);
+            node.missed(RequestKind.V2, InternalRaftRequest.newBuilder().setV2(post).build());
+        }
+        before.apply(post);
+        assertEquals(keys(before), keys(node));
+        assertEquals(before.machine.index(), node.machine.index());
+    }
+
+    @Test
+    void snapshotOfEtcdFromAnIncompleteTreeRemovesNoKey() {
+        V2StoreNode node = new V2StoreNode(3);
+        node.put("/1/kept", "v");
+        node.put("/1/changed", "old");
+        String json = incomplete(9, "\"changed\":{\"Path\":\"/1/changed\",\"Value\":\"new\",\"ModifiedIndex\":8},\"added\":{\"Path\":\"/1/added\"}");
+        node.node.within(context -> node.machine.forgetRows(context, snapshot(100, json)));
+        node.takeSnapshot(json);
+        assertEquals(List.of("/1/added", "/1/changed", "/1/kept", "index"), keys(node));
+        assertEquals("new", ((V2Event) node.read("/1/changed", Long.MAX_VALUE)).node().value().orElseThrow());
+        assertEquals(9, node.machine.index());
         assertEquals(node.told(), node.restarted().told());
     }
 

@@ -13,7 +13,9 @@ import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.consensus.SnapshotOutcome;
 import io.tenon.api.kv.RangeResult;
 import io.tenon.api.status.Lack;
+import io.tenon.api.v2.OmittedV2Keys;
 import io.tenon.cluster.EtcdDatabase;
+import io.tenon.runtime.member.snapshot.SnapshotTexts;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.servers.FileTree;
 import io.tenon.spi.state.StateMachine;
@@ -31,9 +33,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -100,17 +104,45 @@ class SnapshotTransferTest {
     @Test
     void largeV2TextIsInMemoryForOneSnapshotAtATime() throws Exception {
         start(new MemoryEngine()).until("a leader", cluster::hasLeader);
-        Request put = Request.newBuilder().setMethod("PUT").setPath("/1/k").setVal("<".repeat(200_000)).build();
-        cluster.until("the v2 key is put", cluster.leader().propose(InternalRaftRequest.newBuilder().setV2(put).build())::done);
+        for (int key = 0; key <= SnapshotTexts.MAX_FREE_BYTES / 1_200_000; key++) {
+            Request put = Request.newBuilder().setMethod("PUT").setPath("/1/" + key).setVal("<".repeat(200_000)).build();
+            cluster.until("the v2 key is put", cluster.leader().propose(InternalRaftRequest.newBuilder().setV2(put).build())::done);
+        }
         cluster.fallBehind("c");
         OutgoingSnapshot snapshot = held();
-        assertTrue(snapshot.message().snapshot().data().size() > 1_200_000);
+        assertTrue(snapshot.message().snapshot().data().size() > SnapshotTexts.MAX_FREE_BYTES);
         InProcessMember leader = cluster.leader();
         assertFalse(leader.parts.snapshots().sender().texts().admitsAnother());
         cluster.snapshotsHeld = false;
         cluster.deliver(snapshot);
         cluster.converge();
         cluster.until("the text is released", leader.parts.snapshots().sender().texts()::admitsAnother);
+    }
+
+    @Test
+    void installedSnapshotWithoutV2KeysIsSavedAgainWithThem() throws Exception {
+        start(new MvStoreEngine()).until("a leader", cluster::hasLeader);
+        Request put = Request.newBuilder().setMethod("PUT").setPath("/1/k").setVal("value of v2").build();
+        cluster.until("the v2 key is put", cluster.leader().propose(InternalRaftRequest.newBuilder().setV2(put).build())::done);
+        InProcessMember behind = cluster.fallBehind("c");
+        ByteString withoutKeys = cluster.leader().parts.machines().membership().snapshotDataWithoutV2Keys();
+        assertTrue(OmittedV2Keys.isMarkedIn(withoutKeys));
+        cluster.announcement = sent -> SnapshotForm.withSnapshot(sent,
+                new Snapshot(sent.snapshot().index(), sent.snapshot().term(), sent.snapshot().confState(), withoutKeys));
+        cluster.deliver(held());
+        // No entry follows, so the second snapshot has the index of the first.
+        cluster.cut("c");
+        cluster.advanceSlowly(Duration.ofSeconds(1));
+        cluster.heal("c");
+        cluster.fill("after", 2);
+        cluster.converge();
+        behind.stop();
+        try (var files = Files.list(behind.data.resolve("member/snap"))) {
+            Path newest = files.filter(file -> file.toString().endsWith(".snap")).max(Comparator.naturalOrder()).orElseThrow();
+            assertTrue(Files.readString(newest, StandardCharsets.ISO_8859_1).contains("value of v2"));
+        }
+        assertEquals(behind.parts.snapshots().installedIndex(), cluster.start("c", behind.data).parts.log().recovery().snapshot().index());
+        cluster.converge();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.tenon.spi.state;
 
 import io.tenon.api.consensus.ConfChange;
+import io.tenon.api.consensus.Snapshot;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 
 /**
@@ -11,13 +12,16 @@ import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 public interface SnapshotFollower {
 
     /**
-     * etcd has applied entries to the store, and left this machine's rows as they were: the machine deletes them. Called after the restore and before
-     * {@link StateMachine#restoreFromSnapshot}.
+     * etcd has applied entries to the store, and left this machine's rows as they were: the machine deletes them, unless the log's newest snapshot
+     * lacks their data. Called after the restore and before {@link StateMachine#restoreFromSnapshot}.
      */
-    void forgetRows(ApplyContext context);
+    void forgetRows(ApplyContext context, Snapshot snapshot);
 
     /** Whether the state is that of the last message, so that later entries are missing. */
     boolean isBehind();
+
+    /** The next call of {@code missed} is for the entry with this index. */
+    void onReplay(long entryIndex);
 
     /** A missed request; all other machines have applied it. */
     void missed(ApplyContext context, RequestKind kind, InternalRaftRequest request);

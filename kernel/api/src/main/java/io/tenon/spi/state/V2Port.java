@@ -26,4 +26,7 @@ public interface V2Port {
 
     /** False if the text of the tree is too large for this heap. Called on the apply loop. */
     boolean fitsSnapshot();
+
+    /** True if {@link #snapshotNodes} has all keys, also those with long paths. Called on the apply loop. */
+    boolean isSnapshotComplete();
 }

@@ -210,11 +210,11 @@ public final class Node {
         parts.applyLoop().onTick(new Snapshotter(parts, config)::check);
         parts.applyLoop().start();
         parts.applyLoop().mustRun(() -> {
+            Snapshot snapshot = parts.log().recovery().snapshot();
             if (changedByOthers) {
-                parts.applyLoop().forgetUnsharedRows();
+                parts.applyLoop().forgetUnsharedRows(snapshot);
             }
             // The node may have stopped after it installed the snapshot and before it saved the rows made from its message.
-            Snapshot snapshot = parts.log().recovery().snapshot();
             parts.applyLoop().restoreFromSnapshot(snapshot);
             parts.applyLoop().catchUp(parts.log().session().orElseThrow(), snapshot);
             parts.log().releaseSnapshotData();

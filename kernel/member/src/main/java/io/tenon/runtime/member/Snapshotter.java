@@ -36,6 +36,7 @@ final class Snapshotter {
         this.node = node;
         trigger = new SnapshotTrigger(() -> config.storage().snapshotCount(), node.log().recovery().snapshot().index());
         this.config = config;
+        node.snapshots().noteNewest(node.log().recovery().snapshot());
         InspectedLog log = InspectedLog.of(node.log().session().orElseThrow());
         dueAfterIndex = log.recovery().snapshot().isEmpty() && log.isFromBackup() ? log.recovery().lastIndex() : Long.MAX_VALUE;
     }
@@ -44,7 +45,7 @@ final class Snapshotter {
         LogMark applied = node.applyLoop().applied();
         trigger.cut(node.snapshots().installedIndex());
         long bytes = node.applyLoop().appliedBytes();
-        Due due = applied.index() > dueAfterIndex ? Due.SNAPSHOT
+        Due due = applied.index() > dueAfterIndex || canAddV2Keys() ? Due.SNAPSHOT
                 : trigger.due(applied.index(), bytes, node.generations().flushesWholeStore() ? Flush.WHOLE_STORE : Flush.CHANGES);
         if (running.isPresent() || due == Due.NOTHING || !node.storage().attached() || !node.machines().complete() || node.consensus().get().isEmpty()) {
             return;
@@ -80,6 +81,12 @@ final class Snapshotter {
         node.storage().flush(applied, nowNanos, new StorageCoordinator.Outcome<>(onDurable, () -> node.applyLoop().mustRun(this::end)));
     }
 
+    /** A snapshot without the keys of the v2 API is replaced as soon as possible, because etcd reads them only there. A trial skips all snapshots. */
+    private boolean canAddV2Keys() {
+        return node.snapshots().lacksV2Keys() && !node.applyLoop().isReplacing() && node.machines().complete() && node.machines().v2().isSnapshotComplete()
+                && node.generations().previous().isEmpty();
+    }
+
     private void save(Snapshot snapshot, LogMark durable, Runnable onSaved) {
         if (durable.index() < snapshot.index()) {
             node.fail("engine flushed up to " + durable.index() + " only, snapshot is at " + snapshot.index());
@@ -97,6 +104,7 @@ final class Snapshotter {
     private void saved(Snapshot snapshot) {
         LOG.info("saved snapshot snapshot-index={} snapshot-term={}", snapshot.index(), snapshot.term());
         end();
+        node.snapshots().noteNewest(snapshot);
         node.consensus().get().ifPresent(consensus -> consensus.snapshotTaken(snapshot));
     }
 

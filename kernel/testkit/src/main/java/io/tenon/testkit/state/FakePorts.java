@@ -152,6 +152,11 @@ final class FakePorts implements Ports {
         public boolean fitsSnapshot() {
             return true;
         }
+
+        @Override
+        public boolean isSnapshotComplete() {
+            return true;
+        }
     }
 
     private enum NoAlarms implements AlarmPort {

@@ -8,6 +8,7 @@ import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.v2.OmittedV2Keys;
 import io.tenon.cluster.SnapshotMessage;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.store.Engines;
@@ -117,18 +118,29 @@ public final class ConvertCommand implements Callable<Integer> {
             StorageEngine current = manifest.isPresent() ? Engines.of(manifest.get().engine(), folder) : engine;
             try (OfflineLog log = OfflineLog.open(folder.log()); OfflineStore member = MemberStore.takeOver(folder, log, current)) {
                 requireReadable(log, member.session().applied());
+                Compat before = version(member, Compat.V3_5);
+                boolean keepsSnapshot = before == target && !target.atLeast(Compat.V3_6);
+                if (keepsSnapshot && manifest.isPresent() && engine.keepsEtcdDatabase()) {
+                    requireV2Keys(log.inspected().recovery().snapshot());
+                }
                 if (!current.id().equals(engine.id())) {
                     member.moveTo(engine);
                 }
-                Compat before = version(member, Compat.V3_5);
                 if (before.atLeast(Compat.V3_7)) {
                     log.repair();
                 }
                 changeVersion(member);
-                if (before != target || target.atLeast(Compat.V3_6)) {
+                if (!keepsSnapshot) {
                     log.save(snapshot(member));
                 }
                 return version(member, target);
+            }
+        }
+
+        private static void requireV2Keys(Snapshot newest) throws CommandException {
+            if (OmittedV2Keys.isMarkedIn(newest.data())) {
+                throw new CommandException("the newest snapshot lacks keys of the v2 API, so etcd would start without them: run the member until it logs "
+                        + "\"saved snapshot\", stop it and try again. If it logs none, give it more heap (TENON_HEAP), or delete keys of the v2 API");
             }
         }
 

@@ -3,12 +3,14 @@ package io.tenon.offline.convert;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.v2.OmittedV2Keys;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.snapshot.TestSnapshots;
 import io.tenon.offline.store.MemberFolder;
@@ -138,6 +140,20 @@ class ConversionTest {
         UtilResult.of("convert", data.root(), "--to", "3.5").ok();
         UtilResult saved = UtilResult.of("snapshot", "save", folder.resolve("late.db"), "--data-dir", data.root());
         assertTrue(saved.err().startsWith("Warning: 1 entries at the end of the log are not in the snapshot"), saved.err());
+    }
+
+    @Test
+    void snapshotWithoutTheV2KeysIsRefusedFor35() throws IOException {
+        UtilResult.of("convert", data.root(), "--to", "3.5", "--engine", "mvstore").ok();
+        Snapshot complete = logged();
+        String marked = complete.data().toStringUtf8().replace("\"members\":", "\"m\":{\"Path\":\"" + OmittedV2Keys.PATH + "\"},\"members\":");
+        try (OfflineLog log = OfflineLog.open(data.log())) {
+            log.save(new Snapshot(complete.index(), complete.term(), complete.confState(), ByteString.copyFromUtf8(marked)));
+        }
+        UtilResult refused = UtilResult.of("convert", data.root(), "--to", "3.5");
+        assertTrue(refused.err().contains("the newest snapshot lacks keys of the v2 API"), refused.err());
+        assertTrue(DatabasePlaceholder.isAt(data.database()));
+        UtilResult.of("convert", data.root(), "--to", "3.6").ok();
     }
 
     @Test

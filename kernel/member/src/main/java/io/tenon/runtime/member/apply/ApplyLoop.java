@@ -323,10 +323,10 @@ public final class ApplyLoop implements Loop, CommitSink {
      * etcd has written the store since: rows that it does not know are older than the others. Called on this loop only, before {@link
      * #restoreFromSnapshot}.
      */
-    public void forgetUnsharedRows() {
+    public void forgetUnsharedRows(Snapshot snapshot) {
         for (StateMachine machine : machines.inOrder()) {
             if (machine instanceof SnapshotFollower follower) {
-                follower.forgetRows(applier.between(applied, nowNanos));
+                follower.forgetRows(applier.between(applied, nowNanos), snapshot);
             }
         }
     }

@@ -44,6 +44,7 @@ public record EntryReplay(List<SnapshotFollower> behind, Function<LogMark, Apply
     }
 
     private void show(SnapshotFollower machine, Entry entry, LogMark applied) {
+        machine.onReplay(entry.index());
         if (entry.type() != EntryType.NORMAL) {
             machine.missed(context.apply(applied), ConfChangeParser.parse(entry));
         } else if (!entry.data().isEmpty()) {

@@ -3,6 +3,7 @@ package io.tenon.runtime.member.proposal;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
+import io.tenon.api.v2.V2Sizes;
 import io.tenon.spi.state.RequestKind;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
@@ -28,6 +29,7 @@ public final class QuotaGate implements ProposalPipeline.ProposalCheck {
     /** The heap for a new key, or for its attachment to a lease, beside the bytes of the key. */
     private static final long KEY_HEAP_BYTES = 64;
     private static final int MAX_SMALL_BYTES = 256;
+    private static final String IN_ORDER_NAME = "/" + "0".repeat(20);
 
     private final Quota quota;
     private final BooleanSupplier alarmActive;
@@ -135,7 +137,7 @@ public final class QuotaGate implements ProposalPipeline.ProposalCheck {
             case LEASE_GRANT -> LEASE_BYTES;
             case AUTH -> request.hasAuthUserAdd() || request.hasAuthUserGrantRole() || request.hasAuthRoleAdd() || request.hasAuthRoleGrantPermission()
                     ? request.getSerializedSize() : 0;
-            case V2 -> isV2Write(request.getV2()) ? request.getSerializedSize() : 0;
+            case V2 -> isV2Write(request.getV2()) ? ofV2(request.getV2()) : 0;
             case RANGE, DELETE_RANGE, COMPACTION, LEASE_REVOKE, LEASE_CHECKPOINT, ALARM, CLUSTER_VERSION_SET, CLUSTER_MEMBER_ATTR_SET, DOWNGRADE_INFO_SET -> 0;
         };
     }
@@ -143,6 +145,11 @@ public final class QuotaGate implements ProposalPipeline.ProposalCheck {
     /** A member cannot start without writing its attributes, so the cluster's part of the tree is free. */
     private static boolean isV2Write(Request request) {
         return (request.getMethod().equals("PUT") || request.getMethod().equals("POST")) && !request.getPath().startsWith(ProposalPipeline.V2_CLUSTER_PREFIX);
+    }
+
+    /** A POST creates a node below its path. */
+    private static long ofV2(Request write) {
+        return V2Sizes.writeBytes(write.getMethod().equals("POST") ? write.getPath() + IN_ORDER_NAME : write.getPath(), write.getVal());
     }
 
     private static long ofPut(PutRequest put) {

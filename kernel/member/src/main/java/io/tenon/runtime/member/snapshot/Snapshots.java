@@ -4,6 +4,7 @@ import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.status.Lack;
+import io.tenon.api.v2.OmittedV2Keys;
 import io.tenon.runtime.member.apply.ApplyLoop;
 import io.tenon.runtime.member.apply.StateMachines;
 import io.tenon.runtime.member.apply.StateMemory;
@@ -45,6 +46,7 @@ public final class Snapshots {
     /** An installation runs, and waits for no bundle. */
     private boolean underWay;
     private long installedIndex;
+    private boolean lacksV2Keys;
 
     /**
      * The parts of a node that snapshots use.
@@ -195,6 +197,7 @@ public final class Snapshots {
         waiting = Optional.empty();
         underWay = false;
         installedIndex = state.mark().index();
+        noteNewest(state.snapshot());
         inbox.installed();
         parts.releaseLog().accept(state.mark().index());
         parts.applyLoop().replaced(state.mark());
@@ -209,6 +212,18 @@ public final class Snapshots {
     /** Index of the last snapshot that was installed since the start; 0 when there was none. */
     public long installedIndex() {
         return installedIndex;
+    }
+
+    /** The log has this snapshot as its newest. Called on the apply loop, or before it starts. */
+    public void noteNewest(Snapshot snapshot) {
+        if (snapshot.index() >= installedIndex) {
+            lacksV2Keys = OmittedV2Keys.isMarkedIn(snapshot.data());
+        }
+    }
+
+    /** True if etcd would not find all keys of the v2 API in the newest snapshot of the log. */
+    public boolean lacksV2Keys() {
+        return lacksV2Keys;
     }
 
     /** Runs work once engine and machines are not being replaced. */

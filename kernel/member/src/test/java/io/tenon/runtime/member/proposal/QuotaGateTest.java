@@ -10,6 +10,7 @@ import io.tenon.wire.etcdserverpb.AuthUserDeleteRequest;
 import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
+import io.tenon.wire.etcdserverpb.Request;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.util.ArrayList;
@@ -75,6 +76,12 @@ class QuotaGateTest {
         TxnRequest.Builder leased = TxnRequest.newBuilder().addFailure(RequestOp.newBuilder().setRequestPut(put.setLease(7)));
         TxnRequest.Builder nested = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(leased));
         assertEquals(2128, QuotaGate.heapCost(RequestKind.TXN, InternalRaftRequest.newBuilder().setTxn(nested).build()));
+    }
+
+    @Test
+    void heapCostOfAV2WriteIncludesItsEscapedText() {
+        Request.Builder write = Request.newBuilder().setMethod("PUT").setPath("/1/k").setVal("<".repeat(100_000));
+        assertEquals(700_000, (double) QuotaGate.heapCost(RequestKind.V2, InternalRaftRequest.newBuilder().setV2(write).build()), 1000);
     }
 
     @Test

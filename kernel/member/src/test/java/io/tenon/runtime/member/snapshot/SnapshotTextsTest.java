@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.runtime.member.snapshot.SnapshotTexts.V2Keys;
 import io.tenon.spi.state.ApplyContext;
 import io.tenon.spi.state.V2Port;
@@ -20,6 +21,11 @@ class SnapshotTextsTest {
     private static final V2Port BEYOND_HEAP = new SizedTree(0, false);
 
     private record SizedTree(long snapshotBytes, boolean fitsSnapshot) implements V2Port {
+
+        @Override
+        public boolean isSnapshotComplete() {
+            return fitsSnapshot;
+        }
 
         @Override
         public long index() {
@@ -49,6 +55,13 @@ class SnapshotTextsTest {
         Runnable release = texts.hold(ByteString.copyFrom(new byte[(int) SnapshotTexts.MAX_FREE_BYTES]));
         assertFalse(texts.admitsAnother());
         release.run();
+        assertTrue(texts.admitsAnother());
+    }
+
+    @Test
+    void textThatIsSmallForTheHeapDelaysNoSnapshot() {
+        SnapshotTexts texts = new SnapshotTexts();
+        texts.hold(ByteString.copyFrom(new byte[(int) (HeapBudget.heapBytes() / 100)]));
         assertTrue(texts.admitsAnother());
     }
 
