@@ -11,6 +11,7 @@ import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.memory.HeapAccount;
 import io.tenon.api.memory.HeapBudget;
+import io.tenon.api.memory.NativeBudget;
 import io.tenon.runtime.member.apply.ApplyLoop;
 import io.tenon.runtime.member.apply.StateMachines;
 import io.tenon.runtime.member.apply.StateMemory;
@@ -52,8 +53,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeParts {
     private static final Logger LOG = LoggerFactory.getLogger(NodeParts.class);
-    private static final long BATCH_BYTES = 16L << 20;
-    /** After a stall of the engine, all unsaved rows become one commit. It needs twice its size on the disk. */
+    /** An engine in native code has a commit in memory twice, beside its cache and the rows of earlier commits. */
+    private static final long BATCH_BYTES = Math.min(16L << 20, NativeBudget.ofProcess().bytes(NativeBudget.Share.ENGINE) / 4);
+    /** After a stall of the engine, all unsaved rows are written at once. They need up to twice their size on the disk. */
     private static final long MAX_TAIL_BYTES = 256L << 20;
     /** The reader of the change feed stops after its flag was unset, and uploads the last changes meanwhile. */
     private static final long FEED_END_DELAY_NANOS = 60_000_000_000L;

@@ -128,6 +128,14 @@ final class EngineLoop implements Loop {
         return inbox.size() + tasks <= INBOX_CAPACITY / 2;
     }
 
+    /**
+     * A full batch may use a part of that other half, because it would otherwise grow into a commit that exceeds the engine's memory. The limit of unsaved rows
+     * permits at most 16 such batches.
+     */
+    boolean hasRoomForFullBatch() {
+        return inbox.size() < INBOX_CAPACITY / 2 + INBOX_CAPACITY / 8;
+    }
+
     /** The session in use; after {@link #close} the one to close. */
     EngineSession session() {
         return session;

@@ -247,10 +247,10 @@ public final class StorageCoordinator {
             openSinceNanos = nowNanos;
             return;
         }
+        boolean isFull = open.sizeBytes() >= limits.batchBytes();
         boolean due = nowNanos - dueAtNanos() >= 0 || open.hasDerivedRows() || open.operations() >= limits.batchOps()
-                || open.deletions() >= MOST_DELETIONS || open.sizeBytes() >= limits.batchBytes()
-                || (open.sizeBytes() >= MAX_IDLE_BATCH_BYTES && sealedBytes.get() == 0);
-        if (due && engine.isPresent() && engine.get().hasRoom()) {
+                || open.deletions() >= MOST_DELETIONS || (open.sizeBytes() >= MAX_IDLE_BATCH_BYTES && sealedBytes.get() == 0);
+        if (engine.isPresent() && (isFull ? engine.get().hasRoomForFullBatch() : due && engine.get().hasRoom())) {
             seal(applied, nowNanos);
         }
     }
@@ -366,7 +366,8 @@ public final class StorageCoordinator {
     }
 
     private EngineLoop.Task commitOf(MemTable memTable) {
-        return new EngineLoop.Task.Commit(memTable, Math.min(ImportBatch.MOST_BYTES, limits.mostTailBytes() / TAIL_PARTS_PER_PIECE));
+        long maxPieceBytes = Math.min(ImportBatch.MOST_BYTES, limits.mostTailBytes() / TAIL_PARTS_PER_PIECE);
+        return new EngineLoop.Task.Commit(memTable, Math.min(maxPieceBytes, limits.batchBytes()));
     }
 
     /**

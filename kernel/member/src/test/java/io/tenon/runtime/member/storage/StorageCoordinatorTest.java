@@ -12,6 +12,7 @@ import io.tenon.spi.storage.RowKeys;
 import io.tenon.testkit.ManualLoopHost;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -234,6 +235,23 @@ class StorageCoordinatorTest {
         }
         loops.stepUntilIdle();
         assertEquals(List.of(1), session.batches);
+    }
+
+    @Test
+    void fullBatchIsSealedAlthoughManyTasksWait() {
+        int smallBatches = 128;
+        storage.sealIfDue(mark(0), loops.nowNanos());
+        for (int index = 1; index <= smallBatches; index++) {
+            put(1);
+            loops.advance(Duration.ofSeconds(1));
+            storage.sealIfDue(mark(index), loops.nowNanos());
+        }
+        for (byte key = 1; key <= 3; key++) {
+            storage.put(Bucket.META, new byte[] {key}, new byte[1 << 20]);
+            storage.sealIfDue(mark(smallBatches + key), loops.nowNanos());
+        }
+        loops.stepUntilIdle();
+        assertEquals(Collections.nCopies(smallBatches + 3, 1), session.batches);
     }
 
     private List<Integer> valuesOf(byte[] from, byte[] to) {
