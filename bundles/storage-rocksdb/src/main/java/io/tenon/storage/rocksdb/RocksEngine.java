@@ -1,6 +1,5 @@
 package io.tenon.storage.rocksdb;
 
-import io.tenon.api.memory.NativeBudget;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
@@ -68,10 +67,6 @@ public final class RocksEngine implements StorageEngine {
     @Override
     public EngineSession open(Path folder, EngineOptions options) throws EngineException {
         NativeLibrary.load();
-        if (new RocksMemory(NativeBudget.ofProcess(), options).isTooLow()) {
-            LOG.warn("the memory limit is too low for rocksdb, so the kernel may kill this node under many large writes "
-                    + "hint=\"use mvstore, or a limit of at least {} MiB with the default heap\"", RocksMemory.MIN_LIMIT_MIB);
-        }
         RocksSession session = RocksSession.open(RocksFolder.open(folder, options), settings, sessions::remove);
         sessions.add(session);
         return session;

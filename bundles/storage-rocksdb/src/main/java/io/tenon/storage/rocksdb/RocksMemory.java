@@ -8,18 +8,14 @@ import io.tenon.spi.storage.EngineOptions;
  * background jobs. With enough memory, the settings are lower than a part, and apply unchanged.
  */
 record RocksMemory(NativeBudget budget, EngineOptions engine) {
-    /** The smallest memory limit that leaves {@link #MIN_BUDGET_BYTES} with the default heap. */
-    static final int MIN_LIMIT_MIB = 384;
-    /** For the largest commit twice, the cache and the background jobs, beside large requests and compressed streams. */
-    private static final long MIN_BUDGET_BYTES = 96L << 20;
     private static final int PARTS = 4;
+    /** A block has at least one row, and the default limit of a request permits rows of this size. */
+    private static final long LARGE_BLOCK_BYTES = 1536 << 10;
+    /** A compaction begins at four files. The maximum is RocksDB's default. */
+    private static final int MIN_NEW_FILES = 6;
+    private static final int MAX_NEW_FILES = 36;
     /** The cache is outside the heap; by default its size is at most this fraction of the heap. */
     private static final int HEAP_PARTS_PER_CACHE = 8;
-
-    /** True if the largest commits may exceed the budget. The kernel's batches have up to 16 MiB, whatever the limit. */
-    boolean isTooLow() {
-        return budget.bytes() < MIN_BUDGET_BYTES;
-    }
 
     /** The size that the operator has set applies also if it exceeds a part. */
     long cacheBytes() {
@@ -33,6 +29,11 @@ record RocksMemory(NativeBudget budget, EngineOptions engine) {
     /** True if a commit fits beside a memtable that is being written to a file. Its rows are in memory twice: in the write batch and in the next memtable. */
     boolean fitsBeside(long memtableBytes, long commitBytes) {
         return memtableBytes + 2 * commitBytes <= (PARTS - 1) * partBytes();
+    }
+
+    /** The number of files in level 0 at which writes wait. Their compaction holds a block of each file in memory. */
+    int maxNewFiles() {
+        return Math.clamp(budget.bytes(NativeBudget.Share.ENGINE) / LARGE_BLOCK_BYTES, MIN_NEW_FILES, MAX_NEW_FILES);
     }
 
     /** Reserves all four parts for an open store. */

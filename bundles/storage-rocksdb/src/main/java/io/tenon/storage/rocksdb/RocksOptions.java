@@ -38,6 +38,8 @@ final class RocksOptions {
         Options options = nativeObjects.own(new Options());
         integrity(options);
         memory(options, settings, memory.cacheBytes(), nativeObjects);
+        options.setLevel0StopWritesTrigger(memory.maxNewFiles());
+        options.setLevel0SlowdownWritesTrigger(Math.min(options.level0SlowdownWritesTrigger(), memory.maxNewFiles()));
         options.setCompressionType(settings.compression().type());
         options.setMaxBackgroundJobs(settings.backgroundJobs());
         options.setTargetFileSizeBase(FILE_BYTES);

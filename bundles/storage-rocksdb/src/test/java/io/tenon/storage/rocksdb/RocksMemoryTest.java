@@ -35,10 +35,9 @@ class RocksMemoryTest {
     }
 
     @Test
-    void advisedLimitIsNotTooLow() {
-        assertTrue(new RocksMemory(small, DEFAULTS).isTooLow());
-        long limitBytes = RocksMemory.MIN_LIMIT_MIB * MIB;
-        assertFalse(new RocksMemory(new NativeBudget(limitBytes, 84 * MIB, limitBytes / 2), DEFAULTS).isTooLow());
+    void compactionReadsFewerFilesUnderALowLimit() {
+        assertEquals(8, new RocksMemory(small, DEFAULTS).maxNewFiles());
+        assertEquals(36, new RocksMemory(new NativeBudget(1024 * MIB, 140 * MIB, 256 * MIB), DEFAULTS).maxNewFiles());
     }
 
     @Test
