@@ -2,14 +2,20 @@
 # Sourced by the scripts in bin: sizes a node or a tool by the memory of the machine and its cgroups. The functions set variables in the place of
 # printing, since a process for each would delay the node.
 
-# The JVM's own part of a node under load: classes, compiled code, threads, and buffers of a fixed size. NativeBudget divides what this and the heap leave.
-JVM_MIB=84
+# The JVM's own part of a node under load: classes, compiled code, threads, and buffers of a fixed size. It includes a margin for the kernel's tables and
+# sockets. NativeBudget divides what this and the heap leave.
+JVM_MIB=120
 # The optimizing compiler adds its code and its work space. Without the cache of "tenon prepare", all classes are private memory.
 OPTIMIZER_MIB=32
-UNCACHED_CLASSES_MIB=24
-# The smallest limit that has room for half of it as heap, the JVM's part, and the smallest budget. It admits a limit of 256 MB, which is 244 MiB.
+UNCACHED_CLASSES_MIB=28
+# Each processor beyond these adds threads of the collector and of the ports, with their buffers. A node with low memory uses one for each part of its limit.
+MIN_PROCESSORS=2
+PROCESSOR_MIB=2
+LIMIT_MIB_PER_PROCESSOR=128
+# The smallest limit that has room for the JVM's part, a useful heap, and the smallest budget. It admits a limit of 256 MB, which is 244 MiB.
 MIN_NODE_MIB=240
-# From this limit on, the optimizing compiler leaves the budget that the engine rocksdb needs.
+MIN_NODE_HEAP_MIB=64
+# From this limit on, the optimizing compiler fits beside a heap of half the limit.
 MIN_OPTIMIZER_LIMIT_MIB=448
 # Below this, freed memory goes back to the system at once, which costs processor time.
 LOW_MEMORY_MIB=1024
@@ -36,7 +42,24 @@ apply_group_usage() {
     [ -n "$left" ] && [ "$left" -le "$free" ] || left=$free
 }
 
-# Lowers memory and left by the limits of a group and those above it. $1: folder of a cgroup, $2: the topmost one that this process sees
+# Lowers processor_quota to the number of processors whose time a cgroup may use. $1: folder of the cgroup
+apply_group_quota() {
+    quota=
+    if [ -r "$1/cpu.max" ]; then
+        read -r quota period <"$1/cpu.max"
+    elif [ -r "$1/cpu.cfs_quota_us" ]; then
+        read -r quota <"$1/cpu.cfs_quota_us"
+        read -r period <"$1/cpu.cfs_period_us"
+    fi
+    case $quota in
+        # No quota is "max", or -1 in version 1.
+        '' | *[!0-9]*) return ;;
+    esac
+    quota=$(((quota + period - 1) / period))
+    [ -n "$processor_quota" ] && [ "$processor_quota" -le "$quota" ] || processor_quota=$quota
+}
+
+# Lowers memory, left and processor_quota by the limits of a group and those above it. $1: folder of a cgroup, $2: the topmost one that this process sees
 apply_group_limit() {
     group=$1
     while :; do
@@ -56,17 +79,18 @@ apply_group_limit() {
                     ;;
             esac
         done
+        apply_group_quota "$group"
         [ "$group" = "$2" ] && break
         group=${group%/*}
     done
 }
 
-# Sets own to the group of this process. $1: a file like /proc/self/cgroup, whose lines are number:controllers:path, $2: memory, or nothing for version 2
+# Sets own to the group of this process. $1: a file like /proc/self/cgroup, whose lines are number:controllers:path, $2: a controller, or nothing for version 2
 find_own_group() {
     own=
     while IFS=: read -r number controllers path; do
         case $2,$number,$controllers, in
-            ,0,, | memory,*,memory,*) own=$path ;;
+            ,0,, | memory,*,memory,* | cpu,*,cpu,*) own=$path ;;
         esac
     done <"$1"
 }
@@ -77,6 +101,7 @@ apply_limits() {
         case $rest in
             *' - cgroup2 '*) find_own_group "$1/proc/self/cgroup" '' ;;
             *' - cgroup '*memory*) find_own_group "$1/proc/self/cgroup" memory ;;
+            *' - cgroup '*,cpu | *' - cgroup '*,cpu,*) find_own_group "$1/proc/self/cgroup" cpu ;;
             *) continue ;;
         esac
         # What is mounted may be a part of the tree, which begins at root. A container may not see where its own group is: then that part is its own.
@@ -100,9 +125,11 @@ read_memory() {
 }
 
 # Sets memory to the KiB that this process should have at most, hard_limit to the KiB at which it is killed, and left to the KiB that are free under the
-# limits of its cgroups, or to nothing if they have no limit. $1: in the place of / for tests
+# limits of its cgroups, or to nothing if they have no limit. Sets processor_quota to their limit of processors, or to nothing.
+# $1: in the place of / for tests
 measure_memory() {
     left=
+    processor_quota=
     read_memory "$1"
     hard_limit=$memory
     [ -r "$1/proc/self/mountinfo" ] && [ -r "$1/proc/self/cgroup" ] && apply_limits "$1"
@@ -134,6 +161,18 @@ convert_heap() {
     esac
 }
 
+# Sets given to the operator's options for the JVM. $1: the file of options
+read_given_options() {
+    given="$JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS"
+    while read -r line || [ -n "$line" ]; do
+        case $line in
+            '#'* | -XX:G1MaxNewSizePercent=12* | -XX:MinHeapFreeRatio=25* | -XX:MaxHeapFreeRatio=45*) ;;
+            *) given="$given $line" ;;
+        esac
+    done <"$1"
+    given="$given $TENON_JAVA_OPTS $_JAVA_OPTIONS"
+}
+
 # Sets young_options. From a heap of 256 MiB on, a busy node may use a quarter of it for new objects, up to 512 MiB, and then pauses less often (ADR 30).
 # An operator's own options for the collector or its sizes turn this off. So does an unusual size, which the JVM explains better.
 # $1: the file of options
@@ -142,14 +181,8 @@ choose_young() {
     case ${heap%[kKmMgGtT]} in
         '' | 0* | *[!0-9]*) return ;;
     esac
-    given="$TENON_TUNING $TENON_JAVA_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS"
-    while read -r line || [ -n "$line" ]; do
-        case $line in
-            '#'* | -XX:G1MaxNewSizePercent=12* | -XX:MinHeapFreeRatio=25* | -XX:MaxHeapFreeRatio=45*) ;;
-            *) given="$given $line" ;;
-        esac
-    done <"$1"
-    case $given in
+    read_given_options "$1"
+    case $TENON_TUNING$given in
         small* | *-Xm[nx]* | *NewSize* | *NewRatio* | *MaxHeapSize* | *HeapFreeRatio* | *+UseSerialGC* | *+UseParallelGC* | *+UseZGC* | *+UseShenandoahGC*)
             return
             ;;
@@ -160,20 +193,55 @@ choose_young() {
     young_options="-XX:MaxNewSize=${young_mib}m -Dtenon.young.mib=$young_mib"
 }
 
-# Keeps the JVM's own part of a node small if memory is low, and sets memory_options to the figures for NativeBudget. Sets low_memory_options to a file of
-# options, or to nothing. An operator's own settings stay. $1: the folder lib/jvm, $2: the option that names the AOT cache, or nothing
+# Sets processors to the number that a node with low memory uses. A container without a CPU limit sees all processors of its host, so the memory limits them.
+# An operator's own number stays. $1: the file of options
+choose_processors() {
+    read_given_options "$1"
+    case $given in
+        *-XX:ActiveProcessorCount=[1-9]*)
+            processors=${given##*-XX:ActiveProcessorCount=}
+            processors=${processors%%[!0-9]*}
+            [ -z "$processors" ] || return 0
+            ;;
+    esac
+    processors=$((memory_mib / LIMIT_MIB_PER_PROCESSOR))
+    [ "$processors" -ge "$MIN_PROCESSORS" ] || processors=$MIN_PROCESSORS
+    # GNU's nproc would print the values of these variables.
+    for available in $processor_quota $(OMP_NUM_THREADS='' OMP_THREAD_LIMIT='' nproc 2>/dev/null); do
+        [ "$available" -ge "$processors" ] || processors=$available
+    done
+}
+
+# Lowers the default heap to the memory that the JVM's part leaves. As in NativeBudget, a heap needs 1/32 more for the collector, and 1/4 for the budget.
+fit_heap() {
+    [ -z "$TENON_HEAP" ] || return 0
+    fitting_mib=$(((memory_mib - jvm_mib) * 32 / 41))
+    [ "$fitting_mib" -ge "$MIN_NODE_HEAP_MIB" ] || fitting_mib=$MIN_NODE_HEAP_MIB
+    convert_heap
+    [ "$heap_mib" -le "$fitting_mib" ] || heap=${fitting_mib}m
+}
+
+# Keeps the JVM's own part of a node small if memory is low, lowers the default heap until it fits, and sets memory_options to the figures for NativeBudget.
+# Sets low_memory_options to a file of options, or to nothing. An operator's own settings stay.
+# $1: the folder lib/jvm, $2: the option that names the AOT cache, or nothing, $3: the file of options
 fit_node() {
     memory_mib=$((memory / 1024))
     [ "$memory_mib" -ge "$MIN_OPTIMIZER_LIMIT_MIB" ] || TENON_TUNING=${TENON_TUNING:-small}
     jvm_mib=$JVM_MIB
     [ "$TENON_TUNING" = small ] || jvm_mib=$((jvm_mib + OPTIMIZER_MIB))
     [ -n "$2" ] || jvm_mib=$((jvm_mib + UNCACHED_CLASSES_MIB))
-    memory_options="-Dtenon.limit.mib=$memory_mib -Dtenon.jvm.mib=$jvm_mib"
     low_memory_options=
-    [ "$memory_mib" -lt "$LOW_MEMORY_MIB" ] || return 0
-    low_memory_options=$1/low-memory.options
-    # glibc has eight arenas for each processor, and keeps freed blocks of up to 32 MiB in each.
-    export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-131072}"
+    processor_option=
+    if [ "$memory_mib" -lt "$LOW_MEMORY_MIB" ]; then
+        low_memory_options=$1/low-memory.options
+        # glibc has eight arenas for each processor, and keeps freed blocks of up to 32 MiB in each.
+        export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-131072}"
+        choose_processors "$3"
+        processor_option=" -XX:ActiveProcessorCount=$processors"
+        [ "$processors" -le "$MIN_PROCESSORS" ] || jvm_mib=$((jvm_mib + (processors - MIN_PROCESSORS) * PROCESSOR_MIB))
+    fi
+    fit_heap
+    memory_options="-Dtenon.limit.mib=$memory_mib -Dtenon.jvm.mib=$jvm_mib$processor_option"
 }
 
 # Ends the script if the kernel would kill a node soon after it is ready.

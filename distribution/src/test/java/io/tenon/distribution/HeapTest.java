@@ -24,6 +24,8 @@ class HeapTest {
             35 31 0:32 / /sys/fs/cgroup/memory rw,relatime - cgroup cgroup rw,memory
             40 31 0:37 / /sys/fs/cgroup/systemd rw,relatime - cgroup cgroup rw,name=systemd
             """;
+    private static final String LARGE_HOST = "unset TENON_TUNING TENON_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS MALLOC_ARENA_MAX; "
+            + "nproc() { echo 64; }; ";
 
     @TempDir
     Path machine;
@@ -109,39 +111,67 @@ class HeapTest {
 
     @Test
     void lowLimitKeepsThePartOfTheJvmSmall() throws IOException {
-        assertEquals("small -Dtenon.limit.mib=256 -Dtenon.jvm.mib=84 jvm/low-memory.options 2", fitNode("", "cache", 256));
-        assertEquals("small -Dtenon.limit.mib=256 -Dtenon.jvm.mib=108 jvm/low-memory.options 2", fitNode("", "", 256));
-        assertEquals("-Dtenon.limit.mib=512 -Dtenon.jvm.mib=116 jvm/low-memory.options 2", fitNode("", "cache", 512));
-        assertEquals("-Dtenon.limit.mib=1024 -Dtenon.jvm.mib=116", fitNode("", "cache", 1024));
+        assertEquals("106m small 256 120 2 jvm/low-memory.options 2", fitNode("", "cache", container(256, 0, 0)));
+        assertEquals("84m small 256 148 2 jvm/low-memory.options 2", fitNode("", "", container(256, 0, 0)));
+        assertEquals("256m 512 156 4 jvm/low-memory.options 2", fitNode("", "cache", container(512, 0, 0)));
+        assertEquals("256m 1024 152", fitNode("", "cache", container(1024, 0, 0)));
     }
 
     @Test
     void settingsOfTheOperatorStayUnderALowLimit() throws IOException {
-        assertEquals("default -Dtenon.limit.mib=256 -Dtenon.jvm.mib=116 jvm/low-memory.options 4",
-                fitNode("TENON_TUNING=default MALLOC_ARENA_MAX=4", "cache", 256));
+        assertEquals("81m default 256 152 2 jvm/low-memory.options 4", fitNode("TENON_TUNING=default MALLOC_ARENA_MAX=4", "cache", container(256, 0, 0)));
+        assertEquals("128m small 256 120 2 jvm/low-memory.options 2", fitNode("TENON_HEAP=128m", "cache", container(256, 0, 0)));
+        for (String variable : List.of("TENON_JAVA_OPTS", "JAVA_TOOL_OPTIONS")) {
+            assertEquals("84m small 256 148 16 jvm/low-memory.options 2",
+                    fitNode(variable + "='-XX:ActiveProcessorCount=16 -ea'", "cache", container(256, 0, 0)));
+        }
+    }
+
+    @Test
+    void nodeGetsNoMoreProcessorsThanItHas() throws IOException {
+        Map<String, String> files = new HashMap<>(container(768, 0, 0));
+        files.put("sys/fs/cgroup/cpu.max", "max 100000\n");
+        assertEquals("256m 768 160 6 jvm/low-memory.options 2", fitNode("", "cache", files));
+        assertEquals("256m 768 152 1 jvm/low-memory.options 2", fitNode("nproc() { echo 1; }", "cache", files));
+        files.put("sys/fs/cgroup/cpu.max", "250000 100000\n");
+        assertEquals("256m 768 154 3 jvm/low-memory.options 2", fitNode("", "cache", files));
+    }
+
+    @Test
+    void processorQuotaOfVersion1Applies() throws IOException {
+        String cpu = "sys/fs/cgroup/cpu,cpuacct/pod/";
+        assertEquals("256m 768 152 1 jvm/low-memory.options 2", fitNode("", "cache", Map.of("proc/meminfo", "MemTotal: 786432 kB\n",
+                "proc/self/mountinfo", V1 + "36 31 0:33 / /sys/fs/cgroup/cpu,cpuacct rw - cgroup cgroup rw,cpu,cpuacct\n",
+                "proc/self/cgroup", "5:cpuset:/\n3:cpu,cpuacct:/pod/node\n",
+                cpu + "node/cpu.cfs_quota_us", "-1\n", cpu + "node/cpu.cfs_period_us", "100000\n",
+                cpu + "cpu.cfs_quota_us", "50000\n", cpu + "cpu.cfs_period_us", "100000\n")));
     }
 
     @Test
     void defaultHeapFitsEveryLimit() throws IOException {
-        for (int limitMib : List.of(240, 244, 256, 447, 448, 512, 1024, 8192)) {
+        for (int limitMib : List.of(240, 244, 256, 304, 384, 447, 448, 512, 1023, 1024, 8192)) {
             assertDefaultHeapFits(limitMib, "cache");
-        }
-        for (int limitMib : List.of(304, 447, 448, 512)) {
             assertDefaultHeapFits(limitMib, "");
         }
     }
 
+    @Test
+    void limitBelowTheMinimumStillLeavesAHeap() throws IOException {
+        assertEquals("64m small 128 148 2 jvm/low-memory.options 2", fitNode("", "", container(128, 0, 0)));
+    }
+
     private void assertDefaultHeapFits(int limitMib, String cache) throws IOException {
-        String[] sizes = run("unset TENON_TUNING; fit_node jvm '" + cache + "'; convert_heap; heap=\"$jvm_mib $heap_mib\"", container(limitMib, 0, 0))
+        String[] sizes = run(LARGE_HOST + "fit_node jvm '" + cache + "' /dev/null; convert_heap; heap=\"$jvm_mib $heap_mib\"", container(limitMib, 0, 0))
                 .ok().split(" ", -1);
         var budget = new NativeBudget((long) limitMib << 20, Long.parseLong(sizes[0]) << 20, Long.parseLong(sizes[1]) << 20);
         assertEquals(Optional.empty(), budget.shortfall());
     }
 
-    /** Prints the tuning, the options, and the number of arenas that the node inherits. */
-    private String fitNode(String settings, String cache, int limitMib) throws IOException {
-        return run("unset TENON_TUNING MALLOC_ARENA_MAX; " + settings + "\nfit_node jvm '" + cache
-                + "'; heap=\"$TENON_TUNING $memory_options $low_memory_options $(printenv MALLOC_ARENA_MAX)\"", container(limitMib, 0, 0)).ok();
+    /** Prints the heap, the tuning, the limit, the JVM's part, the processors, the file of options, and the number of arenas that the node inherits. */
+    private String fitNode(String settings, String cache, Map<String, String> files) throws IOException {
+        return run(LARGE_HOST + settings + "\nfit_node jvm '" + cache
+                + "' /dev/null; heap=\"$heap $TENON_TUNING $memory_options $low_memory_options $(printenv MALLOC_ARENA_MAX)\"", files).ok()
+                .replaceAll("-Dtenon\\.(limit|jvm)\\.mib=|-XX:ActiveProcessorCount=", "");
     }
 
     @Test
