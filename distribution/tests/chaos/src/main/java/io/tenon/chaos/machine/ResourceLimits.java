@@ -33,7 +33,7 @@ public final class ResourceLimits implements AutoCloseable {
         String group = "tenon-chaos-" + ProcessHandle.current().pid() + "-" + name;
         var limits = new ResourceLimits(Files.createDirectories(ownGroup("cpu").orElseThrow().resolve(group)),
                 Files.createDirectories(ownGroup("memory").orElseThrow().resolve(group)));
-        Files.writeString(limits.memory.resolve("memory.limit_in_bytes"), memoryMebibytes + "M");
+        limits.limitMemory(memoryMebibytes);
         // A process in a group leaves the autogroup of its session, and would lose the priority that this command has over other programs.
         if (Files.exists(AUTOGROUP)) {
             Files.writeString(limits.processor.resolve("cpu.shares"), Long.toString(shares(Files.readString(AUTOGROUP))));
@@ -57,6 +57,10 @@ public final class ResourceLimits implements AutoCloseable {
     public List<String> prefix() {
         return List.of("sh", "-c", "echo $$ > \"$1/cgroup.procs\" && echo $$ > \"$2/cgroup.procs\" && shift 2 && exec \"$@\"", "limited",
                 processor.toString(), memory.toString());
+    }
+
+    public void limitMemory(int mebibytes) throws IOException {
+        Files.writeString(memory.resolve("memory.limit_in_bytes"), mebibytes + "M");
     }
 
     /** @param percent of one core */
