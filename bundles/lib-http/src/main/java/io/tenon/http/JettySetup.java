@@ -42,6 +42,8 @@ public final class JettySetup {
         var configuration = new HttpConfiguration();
         configuration.setSendServerVersion(false);
         configuration.setRequestHeaderSize(MOST_HEADER_BYTES);
+        // The cache of parsed headers would take about 100 KB of heap for each connection of HTTP/1.
+        configuration.setHeaderCacheSize(0);
         // Paths that are not clean are redirected, not refused.
         configuration.setUriCompliance(UriCompliance.from(UriCompliance.AMBIGUOUS_VIOLATIONS));
         configuration.addCustomizer(OpenRequest::mark);
