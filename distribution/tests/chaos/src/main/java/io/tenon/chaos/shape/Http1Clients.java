@@ -46,8 +46,8 @@ final class Http1Clients implements ClientGroup {
             return BodySubscribers.fromSubscriber(new CountingSubscriber(), _ -> Answer.OK);
         }
         return BodySubscribers.mapping(BodySubscribers.ofString(StandardCharsets.UTF_8), text -> {
-            // The v2 API reports a refusal with this status too, and names its cause as etcd's server does.
-            boolean isInternal = status == HttpURLConnection.HTTP_INTERNAL_ERROR && !text.contains("etcdserver: ");
+            // As in etcd, "too many requests" and the refusals of the v2 API have this status too.
+            boolean isInternal = status == HttpURLConnection.HTTP_INTERNAL_ERROR && !text.contains("etcdserver: ") && !text.contains("TENON_HEAP");
             return new Answer(isInternal ? Answer.Kind.BROKEN : Answer.Kind.REFUSED, status + " " + text.strip());
         });
     }
