@@ -35,7 +35,7 @@ public final class HeadMemory {
 
     /** The parser has used all bytes and waits for more. False if there is no memory for the head that it has: the connection has to be closed. */
     public boolean mayWait(Connection connection) {
-        boolean isBetweenRequests = connection != null && SlowHeads.waitsForRequest(connection);
+        boolean isBetweenRequests = connection != null && !OpenRequest.isOn(connection);
         if (isBetweenRequests && connection.getMessagesIn() == requests) {
             held |= bytes > 0;
             return bytes == 0 || take.test(OBJECTS * bytes);

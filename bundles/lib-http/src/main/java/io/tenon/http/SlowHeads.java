@@ -72,7 +72,7 @@ public final class SlowHeads {
 
     /** False while a request is in progress, also if its answer has begun. */
     public static boolean waitsForRequest(Connection connection) {
-        return !OpenRequest.isOn(connection);
+        return !OpenRequest.isUnanswered(connection);
     }
 
     /** The connection that speaks HTTP, below TLS if there is any; null if it is not open yet, or a WebSocket now. */

@@ -22,13 +22,16 @@ import io.tenon.spi.http.ClientKeys;
 import io.tenon.spi.http.HttpApi;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RangeResponse;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -197,6 +200,20 @@ class HttpApiTest {
     void metricsPortServesNoApi() throws Exception {
         serve((_, _) -> OK, ListenAddress.Services.PROBES, MAX_BODY_BYTES);
         assertEquals(404, post("/metrics/key", "").statusCode());
+    }
+
+    /** As a head, the rest of the first body would exceed the memory for incomplete requests. */
+    @Test
+    void refusalKeepsItsConnectionOrAnnouncesTheEnd() throws Exception {
+        serve((_, _) -> OK);
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), ports.addresses().getFirst().getPort())) {
+            var lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
+            ByteString.copyFromUtf8("PUT / HTTP/1.1\r\nHost: test\r\nContent-Length: 250000\r\n\r\n" + "x".repeat(250_000)
+                    + "PUT / HTTP/1.1\r\nHost: test\r\nContent-Length: 300000\r\n\r\n").writeTo(socket.getOutputStream());
+            List<String> marks = lines.lines().filter(line -> line.contains("HTTP/1.1 413") || line.equals("Connection: close")).limit(3)
+                    .map(line -> line.contains("413") ? "refusal" : line).toList();
+            assertEquals(List.of("refusal", "refusal", "Connection: close"), marks);
+        }
     }
 
     @Test

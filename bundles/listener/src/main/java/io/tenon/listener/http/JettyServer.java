@@ -157,11 +157,32 @@ record JettyServer(Server server, NettyConnector connector, DrainingHandler requ
         @Override
         public boolean handle(Request request, Response response, Callback callback) throws Exception {
             boolean kept = request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1 && !request.getHeaders().contains(HttpHeader.UPGRADE);
+            if (kept && request.getLength() > MOST_BYTES) {
+                request.addHttpStreamWrapper(stream -> new CloseNotice(stream, request));
+            }
             return super.handle(request, response, kept ? Callback.from(() -> readRest(request, callback), callback::failed) : callback);
         }
 
+        /** Tells the client of an early answer, such as a refusal, that the connection ends. Otherwise its next request would get no answer. */
+        private static final class CloseNotice extends HttpStream.Wrapper {
+            private final Request request;
+
+            CloseNotice(HttpStream stream, Request request) {
+                super(stream);
+                this.request = request;
+            }
+
+            @Override
+            public void prepareResponse(HttpFields.Mutable headers) {
+                if (request.getLength() - Request.getContentBytesRead(request) > MOST_BYTES) {
+                    headers.put(HttpHeader.CONNECTION, HttpHeaderValue.CLOSE);
+                }
+                super.prepareResponse(headers);
+            }
+        }
+
         private static void readRest(Request request, Callback callback) {
-            OpenRequest.end(request.getConnectionMetaData());
+            OpenRequest.answered(request.getConnectionMetaData());
             read(request, callback, MOST_BYTES);
         }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** The JSON gateway and the v2 API over HTTP/1.1, with a connection for each open call. */
 final class Http1Clients implements ClientGroup {
-    private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).executor(Runnable::run).build();
+    private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final ServerAddresses member;
     private final LoadShape shape;
     private final Reading reading;
