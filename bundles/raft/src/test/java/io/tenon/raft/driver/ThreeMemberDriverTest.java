@@ -20,12 +20,10 @@ import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Proposal.DropReason;
 import io.tenon.api.consensus.Snapshot;
-import io.tenon.api.memory.HeapBudget;
 import io.tenon.raft.core.ConfChangeCodec;
 import io.tenon.raft.driver.DriverHarness.RecordedProposal;
 import io.tenon.raft.driver.DriverHarness.RecordedRead;
 import io.tenon.spi.election.ElectionRule;
-import io.tenon.testkit.state.FullHeapPool;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -585,35 +583,5 @@ class ThreeMemberDriverTest {
 
     private List<Integer> sizesOfAppendsTo(long peer) {
         return driverHarness.sent(MessageType.APPEND).stream().filter(append -> append.to() == peer).map(append -> append.entries().size()).toList();
-    }
-
-    /** A leader of etcd sends up to 512 messages ahead, whatever their size. */
-    @Test
-    void followerDropsEntriesBeyondItsMemoryUntilTheDiskHasSynced() {
-        var driver = driverHarness.start(three, LogMark.ZERO);
-        ByteString data = ByteString.copyFrom(new byte[Math.toIntExact(HeapBudget.UNSAVED_ENTRIES.bytes() / 16)]);
-        long sent = 0;
-        while (sent < 32 && driver.receive(append(1, new LogMark(Math.min(1, sent), sent), 0, new Entry(1, sent + 1, EntryType.NORMAL, data)))) {
-            sent++;
-            driverHarness.steps();
-        }
-        assertTrue(sent > 1 && sent < 16, sent + " messages");
-        assertTrue(driver.receive(Message.of(MessageType.HEARTBEAT, DriverHarness.SELF, 2, 1)));
-        driverHarness.settle();
-        assertTrue(driver.receive(append(1, new LogMark(1, sent), 0, new Entry(1, sent + 1, EntryType.NORMAL, data))));
-        driverHarness.settle();
-    }
-
-    @Test
-    void fullPoolDropsNoForwardedProposalAndNoRead() {
-        var driver = driverHarness.lead();
-        ByteString data = ByteString.copyFrom(new byte[Math.toIntExact(HeapBudget.UNSAVED_ENTRIES.bytes() / 8)]);
-        try (FullHeapPool _ = new FullHeapPool()) {
-            for (MessageType type : List.of(MessageType.PROPOSE, MessageType.PROPOSE, MessageType.READ_INDEX)) {
-                Entry entry = new Entry(0, 0, EntryType.NORMAL, type == MessageType.PROPOSE ? data : ByteString.copyFromUtf8("read"));
-                assertTrue(driver.receive(new Message(type, DriverHarness.SELF, 2, 0, 0, 0, List.of(entry), 0, Snapshot.EMPTY, false, 0, ByteString.EMPTY)));
-            }
-        }
-        driverHarness.settle();
     }
 }

@@ -19,10 +19,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The members that get one load. Each has a heap of 128 MiB, which is also the default under a limit of 256 MiB. One thread uses them. */
+/** The members that get one load. Each has a heap of 128 MiB, or the smaller default under a limit of 256 MiB. One thread uses them. */
 final class ShapeMembers implements AutoCloseable {
     private static final int LIMIT_MIB = 256;
-    /** The settings of that limit. Without the optimizing compiler, the work for a request does not depend on the age of the process. */
+    /** Without the optimizing compiler, the work for a request does not depend on the age of the process. */
     private static final Map<String, String> SMALL_HEAP = Map.of("TENON_HEAP", "128m", "TENON_TUNING", "small");
 
     private final List<ServerAddresses> addresses;

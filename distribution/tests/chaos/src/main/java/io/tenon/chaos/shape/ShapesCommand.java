@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 
 /** {@code chaos shapes}. */
 @Command(name = "shapes", mixinStandardHelpOptions = true, sortOptions = false,
-        description = "Generates loads, and runs each at a size and at ten times that size on members with heaps of 128 MiB. The members have to answer every "
+        description = "Generates loads, and runs each at a size and at ten times that size on members with small heaps. The members have to answer every "
                 + "write and /livez, to survive, and to start again. Their work may grow by n log n.",
         exitCodeListHeading = "%nExit codes:%n", exitCodeList = {"0:no failure", "1:a load has failed", "2:bad arguments"})
 public final class ShapesCommand implements Callable<Integer> {
