@@ -1,8 +1,11 @@
 package io.tenon.http;
 
+import io.tenon.api.request.RequestMemory;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.eclipse.jetty.io.Content;
@@ -13,7 +16,8 @@ public final class RequestBody {
     private final Request request;
     private final int mostBytes;
     private final int freeBytes;
-    private final Collected collected = new Collected();
+    /** Empty once the body has lost its memory. */
+    private volatile Optional<Collected> collected = Optional.of(new Collected());
     private volatile boolean complete;
     private LongPredicate hold;
     private Runnable release;
@@ -71,9 +75,10 @@ public final class RequestBody {
         }
     }
 
-    /** The body came too slowly while others needed its memory: closes the connection. Does not block. */
+    /** The body came too slowly while others needed its memory. It ends with {@link Outcome.NoMemory} if more arrives soon, or else with its connection. */
     public void lost() {
-        CompletableFuture.runAsync(() -> {
+        collected = Optional.empty();
+        CompletableFuture.delayedExecutor(RequestMemory.REFUSAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).execute(() -> {
             if (!complete) {
                 request.getConnectionMetaData().getConnection().getEndPoint().close();
             }
@@ -97,14 +102,15 @@ public final class RequestBody {
 
     private void take(Content.Chunk chunk) {
         ByteBuffer bytes = chunk.getByteBuffer();
-        long size = collected.size() + (long) bytes.remaining();
+        Optional<Collected> held = collected;
+        long size = held.map(Collected::size).orElse(0) + (long) bytes.remaining();
         boolean last = chunk.isLast();
         boolean fits = size <= mostBytes;
-        boolean hasMemory = fits && (last && size <= freeBytes || hold.test(size));
+        boolean hasMemory = fits && held.isPresent() && (last && size <= freeBytes || hold.test(size));
         if (hasMemory) {
             byte[] copy = new byte[bytes.remaining()];
             bytes.get(copy);
-            collected.writeBytes(copy);
+            held.get().writeBytes(copy);
         }
         chunk.release();
         if (!fits) {
@@ -112,7 +118,7 @@ public final class RequestBody {
         } else if (!hasMemory) {
             end(new Outcome.NoMemory());
         } else if (last) {
-            end(new Outcome.Whole(collected.bytes()));
+            end(new Outcome.Whole(held.get().bytes()));
         }
     }
 

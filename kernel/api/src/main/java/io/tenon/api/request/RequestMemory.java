@@ -26,6 +26,8 @@ public final class RequestMemory {
     public static final Duration STALL_TIME = Duration.ofSeconds(10);
     /** One full frame of HTTP/2: 1.6 kB/s, less than a phone with a bad connection sends. */
     public static final int STEP_BYTES = 16 << 10;
+    /** A request over HTTP/1.1 that has lost its memory is refused when more of it arrives. After this time its connection is closed instead. */
+    public static final Duration REFUSAL_TIMEOUT = Duration.ofSeconds(3);
     /** A small request needs a moment. */
     static final Duration PART_TIME = Duration.ofSeconds(1);
     /** A value of the largest size takes this much as JSON or as a form, beside its decoded bytes. */

@@ -11,6 +11,7 @@ import io.tenon.edge.json.proto.MalformedJsonException;
 import io.tenon.edge.json.proto.ProtoOutput;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
 /**
@@ -20,9 +21,11 @@ import java.util.concurrent.locks.Lock;
 final class RequestDecoder {
     private final Descriptor type;
     private final Limits limits;
-    private final JsonSplitter texts = new JsonSplitter();
+    private JsonSplitter texts = new JsonSplitter();
     private final RequestMemory.Body memory;
     private boolean closed;
+    /** The text was dropped, because it came too slowly while others needed its memory. */
+    private boolean dropped;
 
     /**
      * Limits of requests.
@@ -39,26 +42,35 @@ final class RequestDecoder {
         }
     }
 
-    /** @param abort disconnects the client; called on any thread if the text comes too slowly while others need its memory */
+    /** @param abort disconnects the client; called on any thread if the text was dropped, and the client sends no more */
     RequestDecoder(Descriptor type, Limits limits, Runnable abort) {
         this.type = type;
         this.limits = limits;
         memory = limits.memory.body(() -> CompletableFuture.runAsync(() -> lost(abort)));
     }
 
-    /** A complete request does not need its memory any more. */
-    private void lost(Runnable abort) {
-        boolean incomplete;
-        synchronized (this) {
-            incomplete = !closed && texts.heldBytes() > 0 && !memory.isHeld();
+    /** A complete request does not need its memory any more. An incomplete one may be slow only because this member is busy, so it gets an answer. */
+    private synchronized void lost(Runnable abort) {
+        if (!closed && texts.heldBytes() > 0 && !memory.isHeld()) {
+            dropped = true;
+            texts = new JsonSplitter();
+            CompletableFuture.delayedExecutor(RequestMemory.REFUSAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).execute(() -> {
+                if (isUnanswered()) {
+                    abort.run();
+                }
+            });
         }
-        if (incomplete) {
-            abort.run();
-        }
+    }
+
+    private synchronized boolean isUnanswered() {
+        return !closed;
     }
 
     /** Adds text. Called only after {@link #next} has found nothing. */
     synchronized Optional<Next> add(byte[] text) {
+        if (dropped) {
+            return Optional.of(refused(Status.RESOURCE_EXHAUSTED, Refusals.TOO_MANY_REQUESTS.text()));
+        }
         texts.add(text);
         if (texts.heldBytes() > limits.textBytes()) {
             return Optional.of(refused(Status.RESOURCE_EXHAUSTED, "grpc: received message larger than max (" + texts.heldBytes() + " bytes of JSON vs. "
@@ -85,6 +97,9 @@ final class RequestDecoder {
 
     /** The text has ended. */
     synchronized Next end() {
+        if (dropped) {
+            return refused(Status.RESOURCE_EXHAUSTED, Refusals.TOO_MANY_REQUESTS.text());
+        }
         try {
             return texts.end().map(this::request).orElseGet(Next.End::new);
         } catch (MalformedJsonException e) {
