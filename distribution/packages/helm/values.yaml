@@ -126,7 +126,7 @@ persistence:
   # Empty for the default class.
   storageClass: ""
 
-# The heap is a quarter of the memory limit. A limit on the processor would delay heartbeats, so there is none.
+# From 1Gi on, the heap is a quarter of the memory limit. A limit on the processor would delay heartbeats, so there is none.
 resources:
   requests:
     cpu: 250m

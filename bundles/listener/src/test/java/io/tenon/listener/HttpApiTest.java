@@ -217,6 +217,18 @@ class HttpApiTest {
     }
 
     @Test
+    void refusalOfAChunkedBodyAnnouncesTheEnd() throws Exception {
+        serve((_, _) -> OK);
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), ports.addresses().getFirst().getPort())) {
+            ByteString.copyFromUtf8("PUT / HTTP/1.1\r\nHost: test\r\nTransfer-Encoding: chunked\r\n\r\n1000\r\n" + "x".repeat(0x1000) + "\r\n")
+                    .writeTo(socket.getOutputStream());
+            List<String> head = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII)).lines()
+                    .takeWhile(line -> !line.isEmpty()).toList();
+            assertTrue(head.getFirst().startsWith("HTTP/1.1 413") && head.contains("Connection: close"), head.toString());
+        }
+    }
+
+    @Test
     void stalledRequestEndsWhenItsBodyLosesItsMemory() throws Exception {
         serve(HttpApiTest::readBytes, ListenAddress.Services.ALL, MEMORY_BYTES);
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), ports.addresses().getFirst().getPort())) {

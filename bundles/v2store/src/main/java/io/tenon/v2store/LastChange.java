@@ -15,8 +15,9 @@ record LastChange(long treeIndex, long entryIndex) {
     static final byte[] KEY = "last-change".getBytes(StandardCharsets.US_ASCII);
     private static final int SIZE_BYTES = 2 * Long.BYTES;
 
+    /** A later release may add bytes. */
     static LastChange read(byte[] value) {
-        if (value.length != SIZE_BYTES) {
+        if (value.length < SIZE_BYTES) {
             throw new EngineCorruptException("row last-change of bucket tenon_v2 has " + value.length + " bytes");
         }
         ByteBuffer bytes = ByteBuffer.wrap(value);

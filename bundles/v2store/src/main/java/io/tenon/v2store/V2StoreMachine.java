@@ -184,6 +184,9 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
                 .orElse(isAfterSnapshot ? context.mark().index() : snapshot.index());
         LOG.warn("etcd has used this directory, and has not seen all keys of the v2 API, because the snapshot lacks them; the member keeps its rows "
                 + "replayed-after={}", Math.max(keptEntryIndex, snapshot.index()));
+        if (keptEntryIndex == context.mark().index() && lastChange.filter(change -> change.treeIndex() == tree.index()).isEmpty()) {
+            logPossibleDifference("the entries that etcd has applied cannot be told from the earlier ones");
+        }
         if (keptEntryIndex <= snapshot.index()) {
             merge(context, snapshot.data());
         } else {
@@ -193,9 +196,16 @@ public final class V2StoreMachine extends V2Calls implements StateMachine, Snaps
 
     /** Adds the nodes of a message that lacks keys, and removes none. */
     private void merge(ApplyContext context, ByteString data) {
+        if (Long.compareUnsigned(StoreJson.readIndex(data), tree.index()) > 0) {
+            logPossibleDifference("etcd has made a snapshot of an incomplete tree");
+        }
         NodeTree.Changes changes = rows.changes(context);
         readMessage(context, data, row -> tree.merge(directoryOf(row), row.node(), changes));
         index(context, Math.max(tree.index(), StoreJson.readIndex(data)));
+    }
+
+    private static void logPossibleDifference(String cause) {
+        LOG.error("the keys of the v2 API may differ from those of the other members cause=\"{}\" hint=\"replace this member\"", cause);
     }
 
     /** Reads a message, and prepares the replay of the entries after it. */

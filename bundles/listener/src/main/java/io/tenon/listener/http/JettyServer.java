@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpHeaderValue;
+import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EndPoint;
@@ -157,8 +158,8 @@ record JettyServer(Server server, NettyConnector connector, DrainingHandler requ
         @Override
         public boolean handle(Request request, Response response, Callback callback) throws Exception {
             boolean kept = request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1 && !request.getHeaders().contains(HttpHeader.UPGRADE);
-            if (kept && request.getLength() > MOST_BYTES) {
-                request.addHttpStreamWrapper(stream -> new CloseNotice(stream, request));
+            if (kept && (request.getLength() > MOST_BYTES || isChunked(request))) {
+                request.addHttpStreamWrapper(stream -> new CloseNotice(stream, request, response));
             }
             return super.handle(request, response, kept ? Callback.from(() -> readRest(request, callback), callback::failed) : callback);
         }
@@ -166,19 +167,27 @@ record JettyServer(Server server, NettyConnector connector, DrainingHandler requ
         /** Tells the client of an early answer, such as a refusal, that the connection ends. Otherwise its next request would get no answer. */
         private static final class CloseNotice extends HttpStream.Wrapper {
             private final Request request;
+            private final Response response;
 
-            CloseNotice(HttpStream stream, Request request) {
+            CloseNotice(HttpStream stream, Request request, Response response) {
                 super(stream);
                 this.request = request;
+                this.response = response;
             }
 
+            /** The rest of a chunked body has no known length, so every error ends its connection. */
             @Override
             public void prepareResponse(HttpFields.Mutable headers) {
-                if (request.getLength() - Request.getContentBytesRead(request) > MOST_BYTES) {
+                boolean isError = response.getStatus() >= HttpStatus.BAD_REQUEST_400;
+                if (isChunked(request) ? isError : request.getLength() - Request.getContentBytesRead(request) > MOST_BYTES) {
                     headers.put(HttpHeader.CONNECTION, HttpHeaderValue.CLOSE);
                 }
                 super.prepareResponse(headers);
             }
+        }
+
+        private static boolean isChunked(Request request) {
+            return request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
         }
 
         private static void readRest(Request request, Callback callback) {

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Bounds the heap of the entries that wait in the inbox of messages or for the disk (ADR 100). A peer with a larger heap, or one that runs etcd, may send
- * hundreds of megabytes ahead. Its further appends are dropped, and Raft repeats them. A forwarded proposal is not repeated, so it does not yield to the
- * pool; the limits of the followers bound it, unless they run etcd. All other messages pass. Thread-safe.
+ * hundreds of megabytes ahead. Its further appends are dropped, and Raft repeats them. A forwarded proposal is not repeated, so it does not yield to a
+ * passing load. All other messages pass. Thread-safe.
  */
 final class UnsavedEntries {
     /** The objects around a payload. */
@@ -33,7 +33,7 @@ final class UnsavedEntries {
         if (message.type() == MessageType.APPEND) {
             fits = memory.tryTake(bytes);
         } else {
-            fits = message.type() != MessageType.PROPOSE || bytes <= MAX_SMALL_BYTES || memory.usedBytes() < HeapBudget.UNSAVED_ENTRIES.bytes();
+            fits = message.type() != MessageType.PROPOSE || bytes <= MAX_SMALL_BYTES || memory.hasLastingRoom();
             memory.take(fits ? bytes : 0);
         }
         if (!fits) {

@@ -3,15 +3,15 @@ package io.tenon.raft.driver;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.consensus.ConfChange;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.memory.HeapAccount;
 import io.tenon.api.memory.HeapBudget;
-import io.tenon.testkit.state.FullHeapPool;
+import io.tenon.api.memory.HeapCounter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -45,11 +45,15 @@ class UnsavedEntriesTest {
     void fullPoolDropsNoForwardedProposalAndNoRead() {
         var driver = driverHarness.lead();
         ByteString data = ByteString.copyFrom(new byte[Math.toIntExact(HeapBudget.UNSAVED_ENTRIES.bytes() / 8)]);
-        try (FullHeapPool _ = new FullHeapPool()) {
+        HeapCounter passingLoad = new HeapCounter(HeapBudget.ANSWERS, Long.MAX_VALUE);
+        passingLoad.take(HeapAccount.poolBytes());
+        try {
             for (MessageType type : List.of(MessageType.PROPOSE, MessageType.PROPOSE, MessageType.READ_INDEX)) {
                 Entry entry = new Entry(0, 0, EntryType.NORMAL, type == MessageType.PROPOSE ? data : ByteString.copyFromUtf8("read"));
                 assertTrue(driver.receive(new Message(type, DriverHarness.SELF, 2, 0, 0, 0, List.of(entry), 0, Snapshot.EMPTY, false, 0, ByteString.EMPTY)));
             }
+        } finally {
+            passingLoad.release(HeapAccount.poolBytes());
         }
         driverHarness.settle();
     }

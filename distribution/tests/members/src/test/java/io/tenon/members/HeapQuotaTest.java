@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -223,7 +224,10 @@ class HeapQuotaTest {
         cluster.leader().propose(disarming().build());
         cluster.until("the alarm is disarmed", () -> small.cluster.alarms().isEmpty());
         assertTrue(small.parts.stateMemory().freeBytes() < KEY_BYTES, "the rows are not removed yet");
+        RecordedReply<Object> smallPut = small.put("any", "");
         assertEquals(Refusals.TOO_MANY_REQUESTS, put(small).refusal());
+        assertEquals(Refusals.TOO_MANY_REQUESTS, smallPut.refusal(), "no alarm would stop such puts before the maximum");
+        assertEquals(2, small.parts.pipeline().refusedAsTooMany());
         cluster.until("the compaction", () -> !small.parts.stateMemory().isCompacting());
         put(small).answer();
         assertEquals(List.of(), alarms());
@@ -310,6 +314,15 @@ class HeapQuotaTest {
         assertTrue(small.parts.machines().neededHeapBytes() > before + FREE_BYTES / 4);
         write.setVal("v".repeat((int) FREE_BYTES));
         assertEquals(Refusals.NO_SPACE, settled(small.propose(InternalRaftRequest.newBuilder().setV2(write).build())).refusal());
+    }
+
+    /** Together the values are larger than this member's part of the margin below the maximum. */
+    @Test
+    void waitingValuesDoNotCountAsState() {
+        String value = "v".repeat(1 << 20);
+        List<RecordedReply<Object>> puts = LongStream.range(0, (small.parts.stateMemory().maxWaitingBytes(3) >> 20) + 2)
+                .mapToObj(number -> small.put("key" + number, value)).toList();
+        puts.forEach(put -> settled(put).answer());
     }
 
     @Test

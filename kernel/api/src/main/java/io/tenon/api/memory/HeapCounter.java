@@ -28,6 +28,12 @@ public final class HeapCounter {
         return fits(usedBytes.get(), bytes);
     }
 
+    /** True if the queue is below its limit, apart from a passing load of other users. */
+    public boolean hasLastingRoom() {
+        long heldBytes = usedBytes.get();
+        return heldBytes < maxBytes && account.admitsLasting(heldBytes);
+    }
+
     private boolean fits(long heldBytes, long moreBytes) {
         return heldBytes == 0 || (heldBytes + moreBytes <= maxBytes && account.admits(heldBytes + moreBytes));
     }

@@ -201,8 +201,10 @@ public final class NodeParts {
 
     private boolean isHeapBusy(RequestKind kind, InternalRaftRequest request) {
         StateMemory memory = stateMemory();
-        return applyLoop.awaitsHeap() || memory.awaitsCompaction() && QuotaGate.heapCost(kind, request) > 0
-                || pipeline.waitingBytes() > memory.maxWaitingBytes(members().size()) && QuotaGate.addedHeapBytes(kind, request) > 0;
+        long waitingBytes = pipeline.waitingStateBytes() + (storage.engineHeapBytes() > 0 ? pipeline.waitingBytes() : 0);
+        // While the alarm waits for a compaction, nothing else would stop small puts.
+        return applyLoop.awaitsHeap()
+                || (memory.awaitsCompaction() || waitingBytes > memory.maxWaitingBytes(members().size())) && QuotaGate.addedHeapBytes(kind, request) > 0;
     }
 
     /** A learner raises no alarm, which would stop the cluster. */

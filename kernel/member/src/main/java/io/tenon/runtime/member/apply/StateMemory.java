@@ -25,8 +25,8 @@ public final class StateMemory {
     private static final int MARGIN_PARTS = 8;
     /** A state that is loaded above the maximum may grow by this part of the limit, because a put is necessary to empty it. */
     private static final int LOADED_MARGIN_PARTS = 64;
-    /** The most state for one byte of a write: a long key on a lease, or a value with the engine {@code memory}. */
-    private static final int MAX_GROWTH_PER_BYTE = 3;
+    /** The state may grow by more than the estimate for a write: by a quarter more for long keys, and by twice a value with the engine {@code memory}. */
+    private static final int MAX_GROWTH_PER_BYTE = 2;
     private static final long MIB = 1 << 20;
 
     private final long limitBytes;
@@ -72,7 +72,7 @@ public final class StateMemory {
         return usedBytes > maxBytes;
     }
 
-    /** The most bytes of this member's writes that may wait for their entries. More of them could take the state of all members above the maximum. */
+    /** The most state that this member's waiting writes may add, by their estimates. More could take the state of all members above the maximum. */
     public long maxWaitingBytes(int members) {
         return Math.max(0, maxBytes - usedBytes) / MAX_GROWTH_PER_BYTE / Math.max(1, members);
     }

@@ -24,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
@@ -57,6 +58,8 @@ public final class ProposalPipeline {
     private final Queue<PendingRequest> dropped = new ConcurrentLinkedQueue<>();
     private final CurrentConsensus consensus = new CurrentConsensus();
     private final HeapCounter memory;
+    private final AtomicLong waitingStateBytes = new AtomicLong();
+    private final LongAdder refusedAsTooMany = new LongAdder();
     /** Taken by waiting requests, by their kind: a client that repeats alarms or compactions must not take the places of expiry. */
     private final AtomicLongArray reservedBytes = new AtomicLongArray(RequestKind.values().length);
     private final LongAdder failed = new LongAdder();
@@ -150,9 +153,11 @@ public final class ProposalPipeline {
         long id = ids.next();
         ByteString data = codec.encode(request, id);
         long heapBytes = heapBytes(kind, request, data);
-        Content content = new Content(id, kind, request, data, heapBytes, onlyInTerm, reservation(kind, request, onlyInTerm, heapBytes));
+        Content content = new Content(id, kind, request, data, heapBytes, QuotaGate.addedHeapBytes(kind, request), onlyInTerm,
+                reservation(kind, request, onlyInTerm, heapBytes));
         Optional<Refusal> refusal = refusal(content);
         if (refusal.isPresent()) {
+            refusedAsTooMany.add(refusal.get().equals(Refusals.TOO_MANY_REQUESTS) ? 1 : 0);
             reply.refuse(refusal.get());
             return;
         }
@@ -224,6 +229,7 @@ public final class ProposalPipeline {
 
     private void account(Content content, int sign) {
         memory.take(sign * content.heapBytes);
+        waitingStateBytes.addAndGet(sign * content.stateBytes);
         if (content.reservedBytes > 0) {
             reservedBytes.addAndGet(content.kind.ordinal(), sign * content.reservedBytes);
         }
@@ -354,6 +360,16 @@ public final class ProposalPipeline {
         return memory.usedBytes();
     }
 
+    /** An estimate of the state that the waiting requests will add. Thread-safe. */
+    public long waitingStateBytes() {
+        return waitingStateBytes.get();
+    }
+
+    /** Requests that got "too many requests" instead of being proposed. Thread-safe. */
+    public long refusedAsTooMany() {
+        return refusedAsTooMany.sum();
+    }
+
     /** Proposals that were accepted and failed: timed out, given up, lost with the leader, or dropped because a queue was full. Thread-safe. */
     public long failed() {
         return failed.sum();
@@ -376,10 +392,11 @@ public final class ProposalPipeline {
     /**
      * What is proposed.
      *
-     * @param heapBytes of the payload, and of the request's objects
+     * @param heapBytes  of the payload, and of the request's objects
+     * @param stateBytes that applying it may add
      */
-    private record Content(long id, RequestKind kind, InternalRaftRequest request, ByteString data, long heapBytes, OptionalLong onlyInTerm,
-                           long reservedBytes) {
+    private record Content(long id, RequestKind kind, InternalRaftRequest request, ByteString data, long heapBytes, long stateBytes,
+                           OptionalLong onlyInTerm, long reservedBytes) {
     }
 
     /**

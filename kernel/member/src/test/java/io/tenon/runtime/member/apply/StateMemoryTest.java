@@ -55,7 +55,7 @@ class StateMemoryTest {
 
     @Test
     void waitingWritesShareTheSpaceBelowTheMaximum() {
-        memory.update(2_700, false);
+        memory.update(4_200, false);
         assertEquals(500, memory.maxWaitingBytes(3));
         assertEquals(300, memory.maxWaitingBytes(5));
         memory.update(9_000, false);
