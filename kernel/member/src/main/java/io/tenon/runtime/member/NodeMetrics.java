@@ -33,7 +33,8 @@ public record NodeMetrics(StatusBoard status, Supplier<Optional<NodeParts>> node
     private static void proposals(MetricSink sink, ProposalPipeline pipeline) {
         sink.gauge("etcd_server_proposals_pending", "Proposals that wait for their answer.", pipeline.size());
         sink.counter("etcd_server_proposals_failed_total", "Proposals that were accepted and failed.", pipeline.failed());
-        sink.counter("tenon_proposals_refused_total", "Writes that were refused because too many waited, or the heap had no space.", pipeline.refusedAsTooMany());
+        sink.counter("tenon_proposals_refused_total", "Writes that were refused because too many waited, or the heap had no space.",
+                pipeline.refusedAsTooMany());
         sink.counter("etcd_server_slow_apply_total", "Requests that took longer to apply than --warning-apply-duration.", pipeline.slow().slowApplies());
         sink.gauge("tenon_proposals_pending_bytes", "Payload bytes of proposals that wait for their answer.", pipeline.waitingBytes());
     }

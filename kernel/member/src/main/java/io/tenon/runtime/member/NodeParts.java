@@ -21,6 +21,7 @@ import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.runtime.member.peer.MessageRouter;
 import io.tenon.runtime.member.peer.PeerAddresses;
 import io.tenon.runtime.member.peer.PeerCompatibility;
+import io.tenon.runtime.member.proposal.ProposalCheck;
 import io.tenon.runtime.member.proposal.ProposalPipeline;
 import io.tenon.runtime.member.proposal.QuotaGate;
 import io.tenon.runtime.member.proposal.RequestCodec;
@@ -106,12 +107,12 @@ public final class NodeParts {
         QuotaGate quota = gate(new QuotaGate.Quota(() -> config.storage().quotaBytes(), () -> storage.size().uncompressed().inUseBytes(), QuotaGate::cost),
                 "backend quota", () -> "compact and defragment, or raise the quota");
         QuotaGate heapQuota = heapGate();
-        ProposalPipeline.ProposalCheck check = ProposalPipeline.ProposalCheck.unlessBusy(this::isHeapBusy,
+        ProposalCheck check = ProposalCheck.unlessBusy(this::isHeapBusy,
                 (kind, request) -> peers.check(kind, request).or(() -> quota.check(kind, request)).or(() -> heapQuota.check(kind, request)));
         pipeline = new ProposalPipeline(new RequestCodec(config.compat()), new RequestIds(identity.memberId(), environment.wallMillis().getAsLong()),
                 new ProposalPipeline.Bounds(config.limits().maxRequestBytes(), requestTimeoutNanos, ProposalPipeline.Bounds.MOST_WAITING,
                         HeapBudget.PROPOSALS.bytes(), SlowWarnings.of(config.flags()).apply()),
-                new ProposalPipeline.Environment(ProposalPipeline.ProposalCheck.unlessBehind(() -> applyLoop().entriesBehind(), check),
+                new ProposalPipeline.Environment(ProposalCheck.unlessBehind(() -> applyLoop().entriesBehind(), check),
                         new TimeoutCause(config.timing().election().toNanos(), this::consensusStatus, this::members, messageRouter::connectedForNanos),
                         host::nowNanos, () -> applyLoop().wake()));
         PeerAddresses peerAddresses = environment.peerAddresses();

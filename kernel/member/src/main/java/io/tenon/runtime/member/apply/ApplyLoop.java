@@ -17,6 +17,7 @@ import io.tenon.api.loop.LoopRole;
 import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.runtime.member.consensus.CurrentConsensus;
+import io.tenon.runtime.member.proposal.ProposalCheck;
 import io.tenon.runtime.member.proposal.ProposalPipeline;
 import io.tenon.runtime.member.storage.StorageCoordinator;
 import io.tenon.spi.consensus.CommitSink;
@@ -427,7 +428,7 @@ public final class ApplyLoop implements Loop, CommitSink {
             applying = applyCommitted();
             storage.sealIfDue(applied, nowNanos);
         }
-        catchingUp = isHeldUp() || catchingUp && lag() > ProposalPipeline.ProposalCheck.MOST_ENTRIES_BEHIND;
+        catchingUp = isHeldUp() || catchingUp && lag() > ProposalCheck.MOST_ENTRIES_BEHIND;
         if (applying > 0 || stale || storage.rowsChanged()) {
             publish();
         }

@@ -23,7 +23,7 @@ import java.util.function.ToLongFunction;
  * Refuses requests that would grow the store, or the state in the heap, beyond its quota, and raises the NOSPACE alarm. If the alarm could not be raised, or
  * was disarmed, the next request over the quota raises it again.
  */
-public final class QuotaGate implements ProposalPipeline.ProposalCheck {
+public final class QuotaGate implements ProposalCheck {
     private static final long PUT_OVERHEAD_BYTES = 256;
     private static final long LEASE_BYTES = 64;
     /** The heap for a new key, or for its attachment to a lease, beside the bytes of the key. */

@@ -15,6 +15,7 @@ import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Proposal;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.proposal.Precondition;
+import io.tenon.runtime.member.proposal.ProposalCheck;
 import io.tenon.runtime.member.proposal.ProposalPipeline;
 import io.tenon.runtime.member.proposal.RequestCodec;
 import io.tenon.runtime.member.proposal.TestPipeline;
@@ -260,15 +261,15 @@ class ApplyLoopTest {
     void backlogOfReplacementDoesNotCountAsLag() {
         loop.mustRun(() -> loop.pause(true));
         step();
-        consensus.commitFar(3 * ProposalPipeline.ProposalCheck.MOST_ENTRIES_BEHIND);
+        consensus.commitFar(3 * ProposalCheck.MOST_ENTRIES_BEHIND);
         loop.mustRun(() -> loop.pause(false));
         step();
         assertEquals(0, loop.entriesBehind());
         consensus.commitFar(0);
         step();
-        consensus.commitFar(3 * ProposalPipeline.ProposalCheck.MOST_ENTRIES_BEHIND);
+        consensus.commitFar(3 * ProposalCheck.MOST_ENTRIES_BEHIND);
         step();
-        assertEquals(3 * ProposalPipeline.ProposalCheck.MOST_ENTRIES_BEHIND, loop.entriesBehind(), "it had caught up");
+        assertEquals(3 * ProposalCheck.MOST_ENTRIES_BEHIND, loop.entriesBehind(), "it had caught up");
     }
 
     @Test

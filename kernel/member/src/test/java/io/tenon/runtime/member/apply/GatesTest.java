@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.runtime.member.apply.EntryApplier.AlarmGate;
-import io.tenon.runtime.member.proposal.ProposalPipeline;
+import io.tenon.runtime.member.proposal.ProposalCheck;
 import io.tenon.runtime.member.proposal.QuotaGate;
 import io.tenon.spi.state.AlarmPort;
 import io.tenon.spi.state.RequestKind;
@@ -86,8 +86,8 @@ class GatesTest {
 
     @Test
     void proposalsAreRefusedWhileMemberLags() {
-        AtomicLong behind = new AtomicLong(ProposalPipeline.ProposalCheck.MOST_ENTRIES_BEHIND);
-        ProposalPipeline.ProposalCheck gate = ProposalPipeline.ProposalCheck.unlessBehind(behind::get, (kind, request) -> Optional.empty());
+        AtomicLong behind = new AtomicLong(ProposalCheck.MOST_ENTRIES_BEHIND);
+        ProposalCheck gate = ProposalCheck.unlessBehind(behind::get, (kind, request) -> Optional.empty());
         assertEquals(Optional.empty(), gate.check(RequestKind.PUT, put(1)));
         behind.incrementAndGet();
         assertEquals(Optional.of(Refusals.TOO_MANY_REQUESTS), gate.check(RequestKind.PUT, put(1)));

@@ -9,7 +9,6 @@ import io.tenon.api.config.Compat;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Proposal;
-import io.tenon.runtime.member.proposal.ProposalPipeline.ProposalCheck;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.AlarmRequest;
 import io.tenon.wire.etcdserverpb.CompactionRequest;

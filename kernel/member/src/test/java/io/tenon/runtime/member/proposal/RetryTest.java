@@ -15,7 +15,6 @@ import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Proposal;
 import io.tenon.api.proposal.Precondition;
-import io.tenon.runtime.member.proposal.ProposalPipeline.ProposalCheck;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
