@@ -101,7 +101,7 @@ final class V3Load implements LoadCalls {
         return TxnRequest.newBuilder().addAllSuccess(children.stream().map(child -> RequestOp.newBuilder().setRequestTxn(child).build()).toList()).build();
     }
 
-    /** The first operation of a request is always a put. Deletions and reads take the place of others, so they name keys that do not exist or were put before. */
+    /** The first operation of a request is always a put. Deletions and reads take the place of other puts. */
     private TxnRequest leaf(int request, List<Integer> operations) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (int operation : operations) {
