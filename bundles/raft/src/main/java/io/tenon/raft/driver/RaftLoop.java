@@ -20,6 +20,7 @@ import io.tenon.raft.core.TraceEvent;
 import io.tenon.spi.consensus.CommitSink;
 import io.tenon.spi.consensus.ConsensusStart;
 import io.tenon.spi.consensus.MessageSink;
+import io.tenon.spi.consensus.MessageSink.Forwarding;
 import io.tenon.spi.election.ElectionRule;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogSession;
@@ -68,6 +69,7 @@ final class RaftLoop implements Loop {
     private final ReadIndexRounds reads;
     private final Ticker ticker;
     /** Consumers of the inboxes, made once: until a method is optimized, the JVM makes such an object by a native call. */
+    private final ApplyBacklog backlog = new ApplyBacklog();
     private final Consumer<Message> receiveMessage;
     private final Consumer<ReadIndexReply> gatherRead;
     private final LongAdder lateHeartbeats = new LongAdder();
@@ -205,12 +207,21 @@ final class RaftLoop implements Loop {
         }
         work += callBack();
         publishStatus();
+        limitBacklog();
         if (!behindStatus.isEmpty()) {
             behindStatus.forEach(Runnable::run);
             behindStatus.clear();
         }
         // Entries to load are work for the next step.
         return work + (mayLoad() ? 1 : 0);
+    }
+
+    /** A leader of Tenon refuses writes by its own state, so only one of etcd is slowed down. A stalled member would keep it from committing. */
+    private void limitBacklog() {
+        long bytes = backlog.bytesAt(status.commit(), core.applied());
+        long maxBytes = sink.maxBacklogBytes();
+        boolean isLimited = bytes > maxBytes && !status.isLeader() && peers.forwardingTo(status.leader()) == Forwarding.WITHOUT_TERM && sink.stall().isEmpty();
+        inboxes.unsaved.followBacklog(bytes, isLimited ? maxBytes : Long.MAX_VALUE);
     }
 
     private int tick(int due) {
@@ -399,6 +410,7 @@ final class RaftLoop implements Loop {
             // The snapshot replaces the entries to load, and the log may no longer have them.
             loads.clear();
         } else {
+            backlog.add(outbox.entries());
             // Removed members end when they learn of it. Who loses power then and forgets the commit needs their votes.
             writer.store(hasConfChange(outbox.committed()) ? outbox.synced() : outbox);
         }

@@ -22,6 +22,7 @@ final class UnsavedEntries {
 
     private final HeapCounter memory = new HeapCounter(HeapBudget.UNSAVED_ENTRIES, HeapBudget.UNSAVED_ENTRIES.bytes());
     private final LongAdder dropped = new LongAdder();
+    private volatile boolean appendsPaused;
 
     /** Counts the entries of a peer's message; false if the message has to be dropped. */
     boolean admit(Message message) {
@@ -31,7 +32,7 @@ final class UnsavedEntries {
         long bytes = bytesOf(message.entries());
         boolean fits;
         if (message.type() == MessageType.APPEND) {
-            fits = memory.tryTake(bytes);
+            fits = !appendsPaused && memory.tryTake(bytes);
         } else {
             fits = message.type() != MessageType.PROPOSE || bytes <= MAX_SMALL_BYTES || memory.hasLastingRoom();
             memory.take(fits ? bytes : 0);
@@ -40,6 +41,11 @@ final class UnsavedEntries {
             dropped.increment();
         }
         return fits;
+    }
+
+    /** Drops all appends with entries as long as the apply loop is too far behind. */
+    void followBacklog(long bytes, long maxBytes) {
+        appendsPaused = bytes > maxBytes;
     }
 
     /** Counts entries that the core has accepted. */
@@ -54,10 +60,10 @@ final class UnsavedEntries {
     }
 
     void report(MetricSink sink) {
-        sink.counter("tenon_raft_messages_refused_total", "Messages of peers whose entries found no memory, because the disk is behind.", dropped.sum());
+        sink.counter("tenon_raft_messages_refused_total", "Messages of peers whose entries found no memory, because the disk or the apply loop is behind.", dropped.sum());
     }
 
-    private static long bytesOf(List<Entry> entries) {
+    static long bytesOf(List<Entry> entries) {
         long bytes = 0;
         for (Entry entry : entries) {
             bytes += ENTRY_BYTES + entry.data().size();

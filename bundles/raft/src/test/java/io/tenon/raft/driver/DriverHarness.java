@@ -44,6 +44,7 @@ final class DriverHarness implements CommitSink, MessageSink {
     int offers;
     /** The stall that the apply side reports. */
     Optional<Stall> stall = Optional.empty();
+    long maxBacklogBytes = Long.MAX_VALUE;
     Forwarding forwarding = Forwarding.WITHOUT_TERM;
 
     RaftDriver start(ConfState confState, LogMark applied) {
@@ -145,6 +146,11 @@ final class DriverHarness implements CommitSink, MessageSink {
     @Override
     public Optional<Stall> stall() {
         return stall;
+    }
+
+    @Override
+    public long maxBacklogBytes() {
+        return maxBacklogBytes;
     }
 
     @Override

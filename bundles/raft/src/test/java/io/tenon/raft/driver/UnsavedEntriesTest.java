@@ -1,5 +1,6 @@
 package io.tenon.raft.driver;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -12,6 +13,7 @@ import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.memory.HeapAccount;
 import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.memory.HeapCounter;
+import io.tenon.spi.consensus.MessageSink.Forwarding;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -55,6 +57,28 @@ class UnsavedEntriesTest {
         } finally {
             passingLoad.release(HeapAccount.poolBytes());
         }
+        driverHarness.settle();
+    }
+
+    @Test
+    void followerOfEtcdTakesNoEntriesWhileItsBacklogIsTooLong() {
+        var driver = driverHarness.start(DriverHarness.THREE, LogMark.ZERO);
+        driverHarness.maxBacklogBytes = 1_500;
+        ByteString data = ByteString.copyFrom(new byte[1_000]);
+        for (int index = 0; index < 3; index++) {
+            assertTrue(driver.receive(appendAfter(index, data)), "entries that are not committed do not count");
+            driverHarness.settle();
+        }
+        driver.receive(new Message(MessageType.HEARTBEAT, DriverHarness.SELF, 2, 1, 0, 0, List.of(), 3, Snapshot.EMPTY, false, 0, ByteString.EMPTY));
+        driverHarness.settle();
+        assertFalse(driver.receive(appendAfter(3, data)));
+        driverHarness.forwarding = Forwarding.WITH_TERM;
+        driverHarness.tick();
+        assertTrue(driver.receive(appendAfter(3, data)), "a leader of Tenon is not slowed down");
+        driverHarness.forwarding = Forwarding.WITHOUT_TERM;
+        driver.applied(2);
+        driverHarness.settle();
+        assertTrue(driver.receive(appendAfter(4, data)));
         driverHarness.settle();
     }
 }

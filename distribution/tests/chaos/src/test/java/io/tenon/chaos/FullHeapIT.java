@@ -131,7 +131,14 @@ class FullHeapIT {
             MemberProcess member = mixed.member(writer % mixed.cluster().members().size());
             boolean hasSpace = true;
             while (hasSpace) {
-                hasSpace = write(member, puts(numbers.getAndAdd(TXN_PUTS), keyBytes, lease));
+                try {
+                    hasSpace = write(member, puts(numbers.getAndAdd(TXN_PUTS), keyBytes, lease));
+                } catch (StatusRuntimeException refused) {
+                    // Near its limit, a member lets few writes wait at once.
+                    if (!refused.getMessage().endsWith("too many requests")) {
+                        throw refused;
+                    }
+                }
             }
         })).toList();
         for (Future<?> writer : writers) {

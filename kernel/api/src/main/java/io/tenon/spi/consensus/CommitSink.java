@@ -31,4 +31,12 @@ public interface CommitSink {
     default Optional<Stall> stall() {
         return Optional.empty();
     }
+
+    /**
+     * The most bytes of committed entries that may wait for the apply loop before a follower of etcd stops taking further ones. Such a leader does not know
+     * this member's heap, and the alarm NOSPACE comes after all that it has logged (ADR 100).
+     */
+    default long maxBacklogBytes() {
+        return Long.MAX_VALUE;
+    }
 }

@@ -336,5 +336,11 @@ public final class Node {
         public Optional<Stall> stall() {
             return parts.stalls().ofLeaderWork();
         }
+
+        /** A member that has stopped for lack of heap goes on logging, because the others may need it for their quorum. */
+        @Override
+        public long maxBacklogBytes() {
+            return parts.applyLoop().awaitsHeap() ? Long.MAX_VALUE : parts.stateMemory().maxBacklogBytes();
+        }
     }
 }

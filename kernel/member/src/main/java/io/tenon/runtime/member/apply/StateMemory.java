@@ -27,6 +27,8 @@ public final class StateMemory {
     private static final int LOADED_MARGIN_PARTS = 64;
     /** The state may grow by more than the estimate for a write: by a quarter more for long keys, and by twice a value with the engine {@code memory}. */
     private static final int MAX_GROWTH_PER_BYTE = 2;
+    /** Two backlogs come before the alarm: one while the member catches up, and one while the alarm is logged. Each may add more than twice its size. */
+    private static final int BACKLOG_PARTS = 16;
     private static final long MIB = 1 << 20;
 
     private final long limitBytes;
@@ -75,6 +77,11 @@ public final class StateMemory {
     /** The most state that this member's waiting writes may add, by their estimates. More could take the state of all members above the maximum. */
     public long maxWaitingBytes(int members) {
         return Math.max(0, maxBytes - usedBytes) / MAX_GROWTH_PER_BYTE / Math.max(1, members);
+    }
+
+    /** The most bytes of entries that may wait to be applied, if the alarm is to come before the maximum. */
+    public long maxBacklogBytes() {
+        return Math.max(0, maxBytes - usedBytes) / BACKLOG_PARTS;
     }
 
     /** Runs work once the state is below its limit, or no compaction is left that could take it there. Called on the apply loop. */
