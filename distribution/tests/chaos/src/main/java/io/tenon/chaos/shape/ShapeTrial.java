@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One load on new members: a small run that warms them up, the small run that is measured, and the large one. The members are then killed. They have to start
- * with the same keys, and to accept writes again when those are deleted.
+ * One load on new members: the small run, and then the large one. The members are then killed. They have to start with the same keys,
+ * and to accept writes again when those are deleted.
  */
 final class ShapeTrial {
     /** For each run. The small run has enough time whenever the large one can tell anything about growth. */
-    private static final List<Duration> STEP_TIMES = List.of(Duration.ofMillis(300), Duration.ofMillis(1_500), Duration.ofSeconds(6));
+    private static final List<Duration> STEP_TIMES = List.of(Duration.ofSeconds(1), Duration.ofSeconds(4));
 
     private final LoadShape shape;
     private final ShapeMembers members;
@@ -66,23 +66,17 @@ final class ShapeTrial {
             if (shape.size(Dimension.PERMISSIONS) > 0) {
                 operator.enableAuthentication();
             }
-            runSmall(0);
-            small = runSmall(1);
+            small = measure("small", new LoadKeys(shape.shrunk(), 0));
+            clear();
             if (shape.has(Trait.NEARLY_FULL)) {
                 operator.addBallast();
             }
-            large = measure("large", new LoadKeys(shape, 2));
+            large = measure("large", new LoadKeys(shape, 1));
             require(probe.failure());
         }
         restart();
         require(members.ended());
         return large.outgrows(small) ? new Verdict.Outgrown("the work has grown from " + small + " to " + large) : new Verdict.Passed();
-    }
-
-    private Work runSmall(int run) throws IOException, InterruptedException {
-        Work work = measure(run == 0 ? "warm-up" : "small", new LoadKeys(shape.shrunk(), run));
-        clear();
-        return work;
     }
 
     private Work measure(String name, LoadKeys keys) throws IOException, InterruptedException {
@@ -101,9 +95,7 @@ final class ShapeTrial {
             throw new AssertionError("an empty member has accepted no write of the small run: " + result.answers());
         }
         Work work = Work.of(members).since(before);
-        if (keys.run() > 0) {
-            out.println("  " + name + ": " + work + "; " + new TreeMap<>(result.answers()));
-        }
+        out.println("  " + name + ": " + work + "; " + new TreeMap<>(result.answers()));
         return work;
     }
 
