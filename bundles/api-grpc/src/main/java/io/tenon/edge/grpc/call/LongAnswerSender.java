@@ -9,6 +9,7 @@ import io.tenon.api.StatusCode;
 import io.tenon.api.answer.LongAnswer;
 import io.tenon.grpc.call.MessagePieces;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -35,6 +36,8 @@ final class LongAnswerSender implements UnaryCall.AnswerSender, LongAnswer.Taker
     /** True during {@link LongAnswer#next}: a piece that comes on the event loop then was in memory. */
     private boolean asking;
     private Optional<ByteString> burstPiece = Optional.empty();
+    /** The piece on its way to the event loop. The end of the answer gives its memory to the next reader at once, so the queued task must not keep it. */
+    private final AtomicReference<Optional<ByteString>> queuedPiece = new AtomicReference<>(Optional.empty());
     private boolean begun;
     private boolean ended;
 
@@ -99,12 +102,16 @@ final class LongAnswerSender implements UnaryCall.AnswerSender, LongAnswer.Taker
             burstPiece = Optional.of(bytes);
             return;
         }
-        loopQueue.execute(() -> {
-            if (!ended) {
-                write(bytes);
-                goOn();
-            }
-        });
+        queuedPiece.set(Optional.of(bytes));
+        loopQueue.execute(this::writeQueued);
+    }
+
+    private void writeQueued() {
+        Optional<ByteString> piece = queuedPiece.getAndSet(Optional.empty());
+        if (piece.isPresent() && !ended) {
+            write(piece.get());
+            goOn();
+        }
     }
 
     private void write(ByteString bytes) {
@@ -130,12 +137,14 @@ final class LongAnswerSender implements UnaryCall.AnswerSender, LongAnswer.Taker
 
     @Override
     public void failed(Refusal refusal) {
+        queuedPiece.set(Optional.empty());
         loopQueue.execute(() -> end(Optional.of(refusal)));
     }
 
     @Override
     public void cancel() {
         ended = true;
+        queuedPiece.set(Optional.empty());
         answer.close();
     }
 

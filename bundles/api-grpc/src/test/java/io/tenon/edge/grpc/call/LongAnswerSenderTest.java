@@ -14,6 +14,7 @@ import io.tenon.api.Refusal;
 import io.tenon.api.answer.LongAnswer;
 import io.tenon.grpc.call.MessagePieces;
 import java.io.InputStream;
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +81,20 @@ class LongAnswerSenderTest {
         }
         assertEquals(IntStream.range(0, PIECES).boxed().toList(), transfer.written);
         assertEquals(List.of(Optional.empty()), transfer.ends);
+    }
+
+    @Test
+    void cancelledAnswerLeavesNoPieceInTheQueue() {
+        Transfer transfer = new Transfer(0);
+        var sender = new LongAnswerSender(transfer, new UnaryCall.Outlet(transfer, queue, ObservedRequest.UNOBSERVED), transfer.ends::add);
+        List<ByteString> reader = new ArrayList<>(List.of(ByteString.copyFrom(new byte[PIECE_BYTES])));
+        WeakReference<ByteString> piece = new WeakReference<>(reader.getFirst());
+        sender.piece(reader.removeFirst());
+        sender.cancel();
+        System.gc();
+        assertTrue(piece.refersTo(null));
+        loop.runPendingTasks();
+        assertEquals(List.of(), transfer.written);
     }
 
     private Transfer begin(int piecesInMemory) {
