@@ -9,13 +9,20 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /** The JSON gateway and the v2 API over HTTP/1.1, with a connection for each open call. */
 final class Http1Clients implements ClientGroup {
+    private static final int PIECE_BYTES = 256 << 10;
+    private static final Duration PIECE_TIME = Duration.ofMillis(30);
+
     private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final ServerAddresses member;
     private final LoadShape shape;
@@ -31,13 +38,25 @@ final class Http1Clients implements ClientGroup {
     @Override
     public CompletableFuture<Answer> start(Call call) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(member.clientUrl() + call.path()))
-                .method(call.method(), HttpRequest.BodyPublishers.ofByteArray(call.body()))
+                .method(call.method(), publisherOf(call.body()))
                 .header("Content-Type", shape.protocol() == LoadShape.Protocol.V2 ? "application/x-www-form-urlencoded" : "application/json")
                 .expectContinue(shape.has(LoadShape.Trait.EXPECT_CONTINUE) && call.body().length > 0);
         if (!call.token().isEmpty()) {
             request.header("Authorization", call.token());
         }
         return client.sendAsync(request.build(), this::answerOf).thenApply(HttpResponse::body).exceptionally(failure -> Answer.broken(failure.getCause()));
+    }
+
+    /** A long body takes some time, as it does on a real network. Otherwise uploads would hardly overlap. */
+    private static HttpRequest.BodyPublisher publisherOf(byte[] body) {
+        if (body.length <= PIECE_BYTES) {
+            return HttpRequest.BodyPublishers.ofByteArray(body);
+        }
+        Iterable<byte[]> pieces = () -> IntStream.iterate(0, from -> from < body.length, from -> from + PIECE_BYTES).mapToObj(from -> {
+            LockSupport.parkNanos(PIECE_TIME.toNanos());
+            return Arrays.copyOfRange(body, from, Math.min(body.length, from + PIECE_BYTES));
+        }).iterator();
+        return HttpRequest.BodyPublishers.fromPublisher(HttpRequest.BodyPublishers.ofByteArrays(pieces), body.length);
     }
 
     private HttpResponse.BodySubscriber<Answer> answerOf(HttpResponse.ResponseInfo response) {
