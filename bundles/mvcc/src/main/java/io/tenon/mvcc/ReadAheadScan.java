@@ -1,5 +1,6 @@
 package io.tenon.mvcc;
 
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.mvcc.index.RowSummaries;
 import io.tenon.mvcc.read.Projection;
 import io.tenon.spi.storage.Bucket;
@@ -17,10 +18,11 @@ import java.util.concurrent.BlockingQueue;
 final class ReadAheadScan {
     private static final int ROWS_A_PORTION = 1024;
     private static final int BYTES_A_PORTION = 512 << 10;
-    private static final int MOST_PORTIONS = 16;
+    /** A 64th of the heap, which is 8 MiB in one of 512 MiB. */
+    private static final int MAX_PORTIONS = Math.clamp(HeapBudget.TASK.bytes() / 16 / BYTES_A_PORTION, 1, 16);
     private static final int LARGE_ROW_BYTES = 4 << 10;
 
-    private final BlockingQueue<Portion> portions = new ArrayBlockingQueue<>(MOST_PORTIONS);
+    private final BlockingQueue<Portion> portions = new ArrayBlockingQueue<>(MAX_PORTIONS);
 
     /** Rows in order; the last portion says how the scan ended. */
     private record Portion(List<byte[]> keys, List<byte[]> values, long[] summaries, End end) {

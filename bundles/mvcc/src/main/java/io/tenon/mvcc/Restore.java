@@ -70,12 +70,14 @@ final class Restore {
 
         void row(byte[] rowKey, byte[] value, long summary) {
             current.row(rowKey, value, summary);
-            dropIfTooLarge();
+            if (otherBytes + current.heapBytes() + current.loader.reservedBytes() > maxBytes) {
+                dropIfTooLarge();
+            }
         }
 
         private void dropIfTooLarge() {
+            current.complete();
             if (otherBytes + current.heapBytes() > maxBytes) {
-                current.complete();
                 droppedBytes += current.neededBytes();
                 current = new Restore();
             }
@@ -83,7 +85,6 @@ final class Restore {
 
         /** After the last row. @throws StateTooLargeException a portion was dropped */
         Restore only() {
-            current.complete();
             dropIfTooLarge();
             if (droppedBytes > 0) {
                 throw new StateTooLargeException(otherBytes + droppedBytes + current.neededBytes());

@@ -12,6 +12,7 @@ public final class RowLoader {
     private static final int HEAP_BYTES_A_ROW = 512;
     private static final int HEAP_BYTES_A_KEY_BYTE = 8;
     private static final int MOST_ROWS = 1 << 20;
+    private static final int NUMBER_BYTES_PER_ROW = 4 * Long.BYTES + Integer.BYTES;
 
     private final KeyIndex index;
     private final int mostRows;
@@ -52,6 +53,11 @@ public final class RowLoader {
             finish();
         }
         rows.add(key, row, created, version);
+    }
+
+    /** The most heap that the gathered rows take until they are inserted: in arrays that grow by doubling, and once more in the index. */
+    public long reservedBytes() {
+        return 3 * (rows.keyBytes() + (long) rows.count() * NUMBER_BYTES_PER_ROW);
     }
 
     /** Inserts the gathered rows. @throws IllegalStateException as {@link #put} */

@@ -13,7 +13,7 @@ public final class StateTooLargeException extends RuntimeException {
     /** @param stateBytes the heap that the state would take, with its reserves */
     public StateTooLargeException(long stateBytes) {
         super("the stored keys, leases and users take about " + stateBytes / MIB + " MiB, which do not fit into the heap of " + HeapBudget.heapBytes() / MIB
-                + " MiB; start the member with " + advice(stateBytes));
+                + " MiB beside the member's own objects; start the member with " + advice(stateBytes));
     }
 
     /** The most bytes that a member loads. That is more than {@link HeapBudget#STATE}, so that a member with too much state starts, and can be emptied. */
