@@ -117,7 +117,7 @@ abstract class V2Calls implements V2Tree {
             }
             return treeBytes.getAsLong() > mostBytes
                     ? Optional.of(Refusal.of(StatusCode.RESOURCE_EXHAUSTED,
-                    "the keys of the v2 API take a quarter of the heap: delete some, or give the node more (TENON_HEAP)"))
+                    "the keys of the v2 API have reached their limit in the heap: delete some, or give the node more (TENON_HEAP)"))
                     : Optional.empty();
         }
     }

@@ -47,7 +47,8 @@ final class MemorySession implements EngineSession {
             MemoryState next = snapshots.newest().with(batch, applied);
             // The kernel limits the store in use. A swap or a snapshot fills another one, which gets its place in the log last.
             if (applied.equals(LogMark.ZERO) && next.heapBytes() > StateTooLargeException.maxLoadedBytes()) {
-                throw new IOException("the rows do not fit into the heap; use another engine, or more than " + StateTooLargeException.advice(next.heapBytes()));
+                throw new EngineException("the rows do not fit into the heap; use another engine, or more than "
+                        + StateTooLargeException.advice(next.heapBytes()));
             }
             snapshots.publish(applied, next);
             heapBytes = next.heapBytes();

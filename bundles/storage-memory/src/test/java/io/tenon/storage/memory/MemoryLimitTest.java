@@ -46,7 +46,7 @@ class MemoryLimitTest {
         }
         try (EngineSession session = new MemoryEngine().open(folder, OPTIONS)) {
             String message = assertThrows(EngineException.class, () -> session.commit(rows, LogMark.ZERO)).getMessage();
-            assertTrue(message.contains("TENON_HEAP="), message);
+            assertTrue(message.matches(".*TENON_HEAP=[0-9]+m"), message);
         }
     }
 }

@@ -66,7 +66,7 @@ final class StatusService implements StatusBoard {
 
     @Override
     public List<String> warnings() {
-        return parts().flatMap(parts -> parts.stateMemory().warning()).stream().toList();
+        return parts().filter(parts -> !parts.applyLoop().awaitsHeap()).flatMap(parts -> parts.stateMemory().warning()).stream().toList();
     }
 
     private NodeStatus.Running running(NodeState.Running now) {

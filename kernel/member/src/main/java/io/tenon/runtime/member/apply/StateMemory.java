@@ -120,20 +120,23 @@ public final class StateMemory {
         }
     }
 
-    /** For the operator, from {@value #WARNING_PERCENT} percent of the limit on. */
+    /** For the operator, from {@value #WARNING_PERCENT} percent of the limit on. Its remedy does not help a member that waits for a larger heap. */
     public Optional<String> warning() {
         return percent() < WARNING_PERCENT ? Optional.empty() : Optional.of("Keys, revisions, leases and users need " + usedBytes / MIB
                 + " MiB of the heap, and the alarm NOSPACE stops writes at " + limitBytes / MIB + " MiB: " + remedy() + ".");
     }
 
     public String remedy() {
-        return "delete keys and compact, or restart each member with at least " + StateTooLargeException.advice(usedBytes);
+        // A compaction keeps the tombstones of its own revision.
+        return "delete keys, disarm any alarm, put one small key, and compact up to that put; or restart each member with at least "
+                + StateTooLargeException.advice(usedBytes);
     }
 
     /** Present while only a larger heap lets the state grow. The entries that wait may need more, so the advice names the other members too. */
     public Optional<String> shortage() {
         return !isAboveMaximum() || compacting ? Optional.empty() : Optional.of("keys, revisions, leases and users take " + usedBytes / MIB
-                + " MiB; restart this member with the heap of the other members, and at least " + StateTooLargeException.advice(usedBytes));
+                + " MiB; restart this member with the heap of the other members, and at least " + StateTooLargeException.advice(usedBytes)
+                + "; the entries that wait may need more");
     }
 
     private long percent() {
