@@ -15,7 +15,8 @@ import org.osgi.annotation.versioning.ConsumerType;
  * decides before a request is logged, so it cannot make the members differ.
  *
  * <p>The methods are called on any thread, mostly on the event loops of the clients, and several at once. They never block, and take a microsecond or two. An
- * exception or error is logged, and the call goes on as without this filter, unless the filter {@linkplain #isStrict is strict}.
+ * exception or error is logged. If {@link #admit} throws it before it has answered, the call is refused, unless the filter only {@linkplain Stage#SCHEDULE
+ * schedules} calls, and is neither mandatory nor strict. Renewals and probes still go on, so that a bug lets no lease expire and fails no health check.
  *
  * <p>When the service is unregistered, the kernel lets the calls go on that still wait for it, and uses none of its permits any more. It keeps the ends of
  * calls for the next filter with the same {@link #name}, within limits of time and memory, so that an update of the bundle loses none.
@@ -50,8 +51,8 @@ public interface CallFilter {
     }
 
     /**
-     * True if a call is refused when {@link #admit} throws before it has answered, or has not answered after about {@link FilterChain#ANSWER_TIMEOUT}. Renewals
-     * and probes still go on, so that a bug lets no lease expire and fails no health check. By default, a strict filter is also mandatory. Read once.
+     * True if a call is also refused when {@link #admit} has not answered after about {@link FilterChain#ANSWER_TIMEOUT}. Renewals and probes go on then. By
+     * default, a strict filter is also mandatory. Read once.
      */
     default boolean isStrict() {
         return false;

@@ -69,7 +69,7 @@ final class FilteredCall implements AdmittedCall {
                     askSuccessor(index);
                 } else if (answer == FAILED && !reply.isWanted()) {
                     endRefused(Refusals.REQUEST_CANCELED);
-                } else if (answer == FAILED && filters[index].isStrict() && !mayBypassFilter()) {
+                } else if (answer == FAILED && filters[index].isProtection() && !mayBypassFilter()) {
                     endRefused(Refusal.of(StatusCode.INTERNAL, "etcdserver: the call filter " + filters[index].name() + " has failed"));
                 } else {
                     permits[index] = answer == CallPermit.NONE || answer == FAILED ? null : (CallPermit) answer;

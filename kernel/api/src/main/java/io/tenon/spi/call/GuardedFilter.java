@@ -61,6 +61,11 @@ final class GuardedFilter {
         return strict;
     }
 
+    /** True if the filter is there to refuse calls, so none may pass because it has failed. */
+    boolean isProtection() {
+        return stage == CallFilter.Stage.LIMIT || mandatory || strict;
+    }
+
     /** The bundle is being updated. */
     void expectSuccessor(long deadlineNanos) {
         if (mandatory) {
@@ -86,7 +91,7 @@ final class GuardedFilter {
             method.accept(filter);
             return Result.RETURNED;
         } catch (Throwable bug) {
-            pace.pass(System.nanoTime()).ifPresent(leftOut -> LOG.error("call filter failed filter={} strict={} left-out={}", name, strict, leftOut, bug));
+            pace.pass(System.nanoTime()).ifPresent(leftOut -> LOG.error("call filter failed filter={} left-out={}", name, leftOut, bug));
             BundleFaults.report(BundleFaults.Kind.EXCEPTION, filter, bug);
             return Result.THREW;
         } finally {

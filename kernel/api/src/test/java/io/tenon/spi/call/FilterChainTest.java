@@ -25,6 +25,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FilterChainTest {
     private static final CallOutcome ANSWERED = CallOutcome.answered(5, 10);
@@ -140,8 +142,8 @@ class FilterChainTest {
     }
 
     @Test
-    void exceptionOfFilterDoesNotReachTheCall() {
-        chain.add(new ManualFilter("broken", Stage.LIMIT) {
+    void exceptionOfSchedulerDoesNotReachTheCall() {
+        chain.add(new ManualFilter("broken", Stage.SCHEDULE) {
             @Override
             public void admit(ClientCall call, Reply<CallPermit> reply) {
                 throw new IllegalStateException("planted");
@@ -282,6 +284,25 @@ class FilterChainTest {
         }
         assertEquals(List.of("etcdserver: the call filter rules has failed"), refusals.stream().map(Refusal::text).toList());
         assertEquals(2, admitted.size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LIMIT, false", "SCHEDULE, true"})
+    void exceptionOfProtectionRefusesTheCall(Stage stage, boolean mandatory) {
+        chain.add(new ManualFilter("rules", stage) {
+            @Override
+            public boolean isMandatory() {
+                return mandatory;
+            }
+
+            @Override
+            public void admit(ClientCall call, Reply<CallPermit> reply) {
+                throw new NoClassDefFoundError("planted");
+            }
+        });
+        begin();
+        assertEquals(List.of("etcdserver: the call filter rules has failed"), refusals.stream().map(Refusal::text).toList());
+        assertEquals(List.of(), admitted);
     }
 
     @Test
