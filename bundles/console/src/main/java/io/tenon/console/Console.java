@@ -4,6 +4,7 @@ import io.tenon.api.config.UrlAddress;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.status.BundleFaults;
 import io.tenon.console.http.Caller;
+import io.tenon.console.http.Caller.User.Anonymous;
 import io.tenon.console.http.ConsoleChoice;
 import io.tenon.console.http.ConsolePort;
 import io.tenon.console.http.ConsolePort.Mode;
@@ -29,6 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.felix.service.command.CommandSession;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
@@ -94,13 +96,15 @@ public final class Console {
     }
 
     private void openForUsers(ConsoleChoice choice) {
-        Caller.User.Reach reach = choice.isLoopback() ? Caller.User.Reach.THIS_MACHINE : Caller.User.Reach.NETWORK;
         try {
             Optional<Tls> tls = choice.certificate().isPresent() ? Optional.of(tls(choice.certificate().get())) : Optional.empty();
-            listen(UrlAddress.of(choice.url()).orElseThrow().resolve(), tls, token -> new Caller.User(node.gate, reach, token), Mode.READ_WRITE);
+            // The flags of the client ports can change while this port stays open.
+            Supplier<Anonymous> anonymous = () -> choice.anonymous(node.config.flags(), node.config.dataDirectory());
+            listen(UrlAddress.of(choice.url()).orElseThrow().resolve(), tls, token -> new Caller.User(node.gate, anonymous.get(), token), Mode.READ_WRITE);
             LOG.info("serving the console url={}", choice.url());
             if (node.gate.isOpen()) {
-                LOG.warn(choice.isLoopback() ? "authentication is off, so every user of this machine can read and write keys in the console url={}"
+                LOG.warn(anonymous.get() == Anonymous.ADMITTED
+                        ? "authentication is off, so every user of this machine can read and write keys in the console url={}"
                         : "the console refuses all requests until authentication is enabled url={}", choice.url());
             }
         } catch (IOException | RuntimeException failure) {

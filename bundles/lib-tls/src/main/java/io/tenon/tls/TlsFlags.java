@@ -49,8 +49,7 @@ public record TlsFlags(Map<String, String> values, Path dataDirectory) {
         if (text("cert-file").isEmpty() != text("key-file").isEmpty()) {
             throw new TlsException("KeyFile and CertFile must both be present[key: " + text("key-file") + ", cert: " + text("cert-file") + "]");
         }
-        Access access = new Access(isTrue("client-cert-auth") || path("trusted-ca-file").isPresent(), List.of(),
-                list("client-cert-allowed-hostname"), path("client-crl-file"), false);
+        Access access = new Access(demandsClientCertificates(), List.of(), list("client-cert-allowed-hostname"), path("client-crl-file"), false);
         return new TlsSettings(files("cert-file", "key-file"), Optional.empty(), path("trusted-ca-file"), access,
                 selfMade("auto-tls", "client", hosts), protocols());
     }
@@ -71,6 +70,11 @@ public record TlsFlags(Map<String, String> values, Path dataDirectory) {
         } catch (IOException unreadable) {
             return Optional.empty();
         }
+    }
+
+    /** True if a client port with TLS refuses clients without a certificate. */
+    public boolean demandsClientCertificates() {
+        return isTrue("client-cert-auth") || path("trusted-ca-file").isPresent();
     }
 
     /** True if the common name of a client's certificate is its user name. */

@@ -112,13 +112,13 @@ public sealed interface Caller {
      *
      * @param token as etcd's clients send it
      */
-    record User(Gate gate, Reach reach, String token) implements Caller {
+    record User(Gate gate, Anonymous anonymous, String token) implements Caller {
         /** Beside an invalid token: none at all, that of a deleted user, and a signed one from before a change of users or roles. */
         private static final Set<Refusal> NEED_LOGIN =
                 Set.of(Refusals.USER_NAME_IS_EMPTY, Refusals.USER_NAME_NOT_FOUND, Refusals.REVISION_OF_AUTH_STORE_IS_OLD);
 
-        /** Who can connect to the port. */
-        public enum Reach { THIS_MACHINE, NETWORK }
+        /** What happens to callers while authentication is off. */
+        public enum Anonymous { ADMITTED, REFUSED }
 
         @Override
         public void require(Right right) throws InterruptedException {
@@ -151,7 +151,7 @@ public sealed interface Caller {
                 throw NEED_LOGIN.contains(refused.refusal()) ? new ApiException(HttpStatus.UNAUTHORIZED_401, refused.getMessage()) : refused;
             }
             // Authentication is replicated state: it can be disabled at any time, and from another member.
-            if (reach == Reach.NETWORK && !admission.call().hasUser()) {
+            if (anonymous == Anonymous.REFUSED && !admission.call().hasUser()) {
                 throw new ApiException(HttpStatus.FORBIDDEN_403, "this console serves only while authentication is enabled: etcdctl auth enable");
             }
             return admission;

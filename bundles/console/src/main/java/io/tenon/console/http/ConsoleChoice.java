@@ -1,15 +1,18 @@
 package io.tenon.console.http;
 
 import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.ClientPortChoice;
 import io.tenon.api.config.FlagKind.Malformed;
 import io.tenon.api.config.UrlAddress;
 import io.tenon.api.config.UrlList;
+import io.tenon.tls.TlsFlags;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The port on which the web console is always open, for etcd's users.
@@ -68,9 +71,16 @@ public record ConsoleChoice(URI url, Optional<Certificate> certificate) {
         return file.isEmpty() ? Optional.empty() : Optional.of(new Certificate(Path.of(file), Path.of(key)));
     }
 
-    /** True if only this machine reaches the port. */
-    public boolean isLoopback() {
-        return isLoopback(UrlAddress.host(url));
+    /**
+     * Without authentication, this port admits only callers that a client port admits too. They are the users of this machine, if a client port takes
+     * connections by TCP without a certificate. A Unix socket has permissions, which this port lacks.
+     */
+    public Caller.User.Anonymous anonymous(Map<String, String> flags, Path dataDirectory) {
+        ClientPortChoice clients = ClientPortChoice.of(flags);
+        boolean needsCertificate = new TlsFlags(flags, dataDirectory).demandsClientCertificates();
+        boolean isOpen = Stream.concat(clients.all().stream(), clients.http().stream()).map(URI::getScheme)
+                .anyMatch(scheme -> scheme.equals("http") || scheme.equals("https") && !needsCertificate);
+        return isOpen && isLoopback(UrlAddress.host(url)) ? Caller.User.Anonymous.ADMITTED : Caller.User.Anonymous.REFUSED;
     }
 
     /** True for {@code localhost} and for loopback addresses. Looks up no name: the answer for another one can change. */

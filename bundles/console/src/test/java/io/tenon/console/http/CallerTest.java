@@ -11,7 +11,7 @@ import io.tenon.api.Reply;
 import io.tenon.api.auth.Admission;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.auth.Gate;
-import io.tenon.console.http.Caller.User.Reach;
+import io.tenon.console.http.Caller.User.Anonymous;
 import org.junit.jupiter.api.Test;
 
 class CallerTest {
@@ -48,15 +48,15 @@ class CallerTest {
 
     @Test
     void networkIsRefusedWhileAuthenticationIsOff() throws InterruptedException {
-        assertFalse(new Caller.User(gate, Reach.THIS_MACHINE, "").writer().hasUser());
+        assertFalse(new Caller.User(gate, Anonymous.ADMITTED, "").writer().hasUser());
         for (Route.Right right : new Route.Right[] {Route.Right.USER, Route.Right.ROOT}) {
-            assertEquals(403, assertThrows(ApiException.class, () -> new Caller.User(gate, Reach.NETWORK, "any").require(right)).status());
+            assertEquals(403, assertThrows(ApiException.class, () -> new Caller.User(gate, Anonymous.REFUSED, "any").require(right)).status());
         }
     }
 
     @Test
     void readIsRefusedIfThePermissionEndsMeanwhile() {
-        assertThrows(RefusedException.class, () -> new Caller.User(gate, Reach.THIS_MACHINE, "").read(new Demand.User(), () -> {
+        assertThrows(RefusedException.class, () -> new Caller.User(gate, Anonymous.ADMITTED, "").read(new Demand.User(), () -> {
             gate.enabled = true;
             return "secret";
         }));

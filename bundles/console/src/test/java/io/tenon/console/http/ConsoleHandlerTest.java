@@ -100,7 +100,7 @@ class ConsoleHandlerTest {
     private String error(Right right, String query, int missingBytes, Route.Action action) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         var site = new ConsolePort.Site(new WebFiles(List::of), List.of(new Route("GET", "test", right, action)));
-        var rules = new ConsolePort.Rules(token -> new Caller.User(new OpenGate(), Caller.User.Reach.THIS_MACHINE, token), ConsolePort.Mode.READ_WRITE,
+        var rules = new ConsolePort.Rules(token -> new Caller.User(new OpenGate(), Caller.User.Anonymous.ADMITTED, token), ConsolePort.Mode.READ_WRITE,
                 new RequestMemory(1 << 20, Duration.ofMinutes(1), System::nanoTime), new FilterChain());
         try (var port = new ConsolePort(new InetSocketAddress(loopback, 0), Optional.empty(), site, rules); var socket = new Socket(loopback, port.number())) {
             socket.getOutputStream().write(("GET /api/test?" + query + " HTTP/1.0\r\nHost: localhost\r\nContent-Length: " + missingBytes + "\r\n\r\n")

@@ -92,7 +92,7 @@ class RevertRightsTest {
     private String revert() throws IOException {
         var undeletions = new Undeletions(service(KeyRecovery.class, this::undo), service(KeyValues.class, RevertRightsTest::range));
         var route = new Route("GET", "revert", Route.Right.USER, exchange -> undeletions.revert(exchange, Mode.WRITE));
-        var rules = new ConsolePort.Rules(token -> new Caller.User(new UserGate(), Caller.User.Reach.THIS_MACHINE, token), ConsolePort.Mode.READ_WRITE,
+        var rules = new ConsolePort.Rules(token -> new Caller.User(new UserGate(), Caller.User.Anonymous.ADMITTED, token), ConsolePort.Mode.READ_WRITE,
                 new RequestMemory(1 << 20, Duration.ofMinutes(1), System::nanoTime), new FilterChain());
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (var port = new ConsolePort(new InetSocketAddress(loopback, 0), Optional.empty(), new ConsolePort.Site(new WebFiles(List::of), List.of(route)),
