@@ -14,6 +14,7 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,7 +32,7 @@ import org.osgi.framework.Version;
  *
  * @param digests SHA-256 by name, without directories
  */
-record JarContent(SortedMap<String, String> digests, Manifest manifest) {
+record JarContent(SortedMap<String, String> digests, List<String> directories, Manifest manifest) {
     static final long MAX_JAR_BYTES = 64L << 20;
     static final long MAX_UNPACKED_BYTES = 256L << 20;
     /** The limit of the directory of entries, of the manifest and of each signature file, which the JDK holds in memory. */
@@ -68,7 +69,7 @@ record JarContent(SortedMap<String, String> digests, Manifest manifest) {
                     throw new ZipException("it has two entries named " + name);
                 }
             }
-            return new JarContent(digests, manifestOf(jar));
+            return new JarContent(digests, jar.stream().filter(ZipEntry::isDirectory).map(ZipEntry::getName).toList(), manifestOf(jar));
         } catch (IllegalArgumentException malformed) {
             throw new IOException(malformed.getMessage(), malformed);
         }

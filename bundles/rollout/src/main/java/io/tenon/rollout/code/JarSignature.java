@@ -58,6 +58,7 @@ record JarSignature(Map<ByteString, String> signers) {
                 }
             }
             requireSignedEntries(content, label);
+            requireNoEmptyDirectory(content, label);
             requireWholeManifest(jar, signatureFiles, label);
             return new JarSignature(signers);
         } catch (SecurityException changed) {
@@ -97,6 +98,15 @@ record JarSignature(Map<ByteString, String> signers) {
             boolean signed = section.getValue().keySet().stream().anyMatch(header -> header.toString().toLowerCase(Locale.ROOT).endsWith("-digest"));
             if (signed && !section.getKey().endsWith("/") && !content.digests().containsKey(section.getKey())) {
                 throw new CodeRefusedException(label + " lacks the signed entry " + section.getKey() + SIGN_AGAIN);
+            }
+        }
+    }
+
+    /** No signature covers a directory. A search for {@code name} also finds {@code name/}, which would hide that class or resource of an embedded jar. */
+    private static void requireNoEmptyDirectory(JarContent content, String label) throws CodeRefusedException {
+        for (String directory : content.directories()) {
+            if (content.digests().tailMap(directory).keySet().stream().limit(1).noneMatch(name -> name.startsWith(directory))) {
+                throw new CodeRefusedException(label + " has the empty directory " + directory + ", which no signature covers; leave it out of the jar");
             }
         }
     }

@@ -175,6 +175,13 @@ class JarSignatureTest {
         assertJarRefused("has content");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"rules.txt/", "META-INF/versions/25/", "zzz/"})
+    void addedEmptyDirectoryIsRefused(String name) throws IOException {
+        put(ops.sign(jar), name, "");
+        assertJarRefused("the empty directory " + name);
+    }
+
     @Test
     void secondSignerOfTheSameContentDoesNoHarm() throws Exception {
         assertTrue(store.add(JarSigning.newKey("vendor").sign(ops.sign(jar))).signer().startsWith("CN=ops"));
