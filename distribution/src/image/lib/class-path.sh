@@ -14,11 +14,11 @@ choose_class_path() {
     done
 }
 
-# Sets fingerprint to a number that stands for a JVM and for what it finds on the class path. Only jars of Tenon's are read: those of others have their
-# version in the name. $1: folder of the Java
+# Sets fingerprint to a number that stands for a JVM and for the content of all jars of the class path. The JVM itself would run the cached classes of a
+# jar that was replaced under its name (JDK-8377932). $1: folder of the Java
 take_fingerprint() {
     set -- "$1/release"
-    for jar in "$home"/lib/tenon-*.jar "$home"/bundles/*/tenon-*.jar; do
+    for jar in "$home"/lib/*.jar "$home"/bundles/*/*.jar; do
         case :$class_path: in
             *":$jar:"*) set -- "$@" "$jar" ;;
         esac
