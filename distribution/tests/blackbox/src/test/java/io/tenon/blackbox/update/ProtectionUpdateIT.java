@@ -1,6 +1,7 @@
 package io.tenon.blackbox.update;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +75,20 @@ class ProtectionUpdateIT {
             server.shell().run("config set tenon-quotas ''").ok();
             server.shell().run("update fairness").ok();
             client.putOk("/a/1", EtcdClient.bytes(""));
+        }
+    }
+
+    @Test
+    void checkThatDoesNotStartAgainLetsNoWritePass() throws Exception {
+        byte[] once = OutsideBundle.build(folder, "once");
+        try (TenonServer server = TenonServer.start(folder.resolve("a.etcd")); EtcdClient client = new EtcdClient(server)) {
+            server.shell().run("install " + PlantedJars.write(folder, once, Map.of())).ok();
+            server.shell().run("start com.example.once").ok();
+            assertTrue(String.valueOf(client.put("key", EtcdClient.bytes("")).status().getDescription()).contains("read only"));
+            Path next = PlantedJars.write(folder, once, Map.of("Bundle-Version", "1.0.1"));
+            String answer = server.shell().run("update com.example.once " + next).output();
+            assertTrue(answer.contains("1.0.0 does not start again"), answer);
+            assertNotEquals(Status.Code.OK, client.put("key", EtcdClient.bytes("")).status().getCode());
         }
     }
 

@@ -364,7 +364,7 @@ final class BundleUpdater {
                 FrameworkBundles.load(bundle, previous);
                 contents.loaded(previous);
             }
-            return previous.version() + startPrevious(bundle, update.before);
+            return previous.version() + startPrevious(bundle, previous, update.before);
         } catch (BundleException failure) {
             trialVersions.end(bundle.getBundleId());
             return previous.version() + " does not start again: " + reason(failure) + "; the node needs a restart";
@@ -372,22 +372,27 @@ final class BundleUpdater {
     }
 
     /** The failed version may hold the lock of a store or a log until it is garbage-collected; if the lock stays, only a new process helps. */
-    private String startPrevious(Bundle bundle, SelfCheck.Before before) throws BundleException {
+    private String startPrevious(Bundle bundle, BundleJar previous, SelfCheck.Before before) throws BundleException {
         for (int attempt = 1; ; attempt++) {
             trialVersions.begin(bundle.getBundleId());
             starter.startKnown(bundle);
             node.stayAfterUpdate();
             boolean complete = check.recovers(bundle, before);
             Optional<String> failure = trialVersions.failures(bundle.getBundleId()).stream().findFirst();
-            if (failure.isEmpty()) {
+            Optional<String> broken = failure.or(() -> check.components().failure(bundle));
+            // Calls wait for a protection that is stopped. They would bypass one that is active without its component.
+            if (failure.isEmpty() && (broken.isEmpty() || !previous.guards())) {
                 if (!trialVersions.provisional.contains(bundle)) {
                     trialVersions.end(bundle.getBundleId());
                 }
-                return complete ? " runs again" : " is back, but the node is incomplete";
+                return broken.map(" is back, but "::concat).orElse(complete ? " runs again" : " is back, but the node is incomplete");
             }
             stop(bundle);
             trialVersions.end(bundle.getBundleId());
             if (attempt == MOST_ATTEMPTS) {
+                if (failure.isEmpty()) {
+                    throw new BundleException(broken.orElseThrow());
+                }
                 restartReason = failure;
                 return " does not work again: " + failure.get() + RESTARTS;
             }
