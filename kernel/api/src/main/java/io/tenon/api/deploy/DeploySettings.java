@@ -9,11 +9,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The settings in {@code conf/deploy.conf}. A line is {@code name = value}, and {@code #} starts a comment.
+ * The settings in {@code conf/deploy.conf}. A line is {@code name = value}, and {@code #} or {@code ;} starts a comment.
  *
  * @param owners    users whose files are trusted; {@value #SELF} is the server's own
  * @param watches   whether the folder is watched
@@ -25,41 +26,65 @@ public record DeploySettings(Set<String> owners, boolean watches, Duration poll,
     public static final DeploySettings DEFAULT = new DeploySettings(Set.of("self"), true, Duration.ofMillis(500), Duration.ofSeconds(3));
     private static final String SELF = "self";
     private static final Set<String> NAMES = Set.of("owners", "folder", "poll", "self-check");
+    /** Also the names of a directory service, such as {@code ann@example.com}. */
+    private static final Pattern USER_NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{M}\\p{N}_.@+$\\\\-]*");
 
     /** @throws IOException the file cannot be read or understood; the message names it and the line */
     public static DeploySettings read(Path file) throws IOException {
         List<String> lines = SmallTextFile.read(file).lines().toList();
-        Map<String, String> values = new HashMap<>();
+        Map<String, Setting> given = new HashMap<>();
         for (int number = 1; number <= lines.size(); number++) {
             // Text that was copied from a web page has no-break spaces, and characters without a width.
-            String line = lines.get(number - 1).split("#", 2)[0].replaceAll("\\h", " ").replaceAll("\\p{Cf}", "").strip();
+            String line = lines.get(number - 1).split("[#;]", 2)[0].replaceAll("\\h", " ").replaceAll("\\p{Cf}", "").strip();
             if (line.isEmpty()) {
                 continue;
             }
+            String place = file + ", line " + number + ": ";
             String[] halves = line.split("=", 2);
-            if (halves.length < 2 || !NAMES.contains(halves[0].strip())) {
-                throw new IOException(file + ", line " + number + ": \"" + line + "\" is none of " + NAMES.stream().sorted().toList());
+            String name = halves[0].strip();
+            if (halves.length < 2 || !NAMES.contains(name)) {
+                throw new IOException(place + "\"" + line + "\" is none of " + NAMES.stream().sorted().toList());
+            } else if (given.put(name, new Setting(place + name, halves[1].strip())) != null) {
+                throw new IOException(place + name + " is already set in an earlier line; keep one of them");
             }
-            // Quotes around several owners stay: they may mean one name with a space, whose parts must not be trusted.
-            String quoted = halves[0].strip().equals("owners") ? "(?<![^\\s,])([\"'])([^\\s,\"']+)\\1(?![^\\s,])" : "^([\"'])(.*)\\1$";
-            values.put(halves[0].strip(), halves[1].strip().replaceAll(quoted, "$2"));
         }
-        Set<String> owners = Stream.of(values.getOrDefault("owners", SELF).split("[,\\s]+")).filter(name -> !name.isEmpty()).collect(Collectors.toSet());
-        String folder = values.getOrDefault("folder", "on");
-        if (!Set.of("on", "off").contains(folder)) {
-            throw new IOException(file + ": folder is on or off, not " + folder);
-        }
-        return new DeploySettings(owners, folder.equals("on"), duration(file, values, "poll", DEFAULT.poll),
-                duration(file, values, "self-check", DEFAULT.selfCheck));
+        return new DeploySettings(given.containsKey("owners") ? given.get("owners").users() : DEFAULT.owners,
+                given.containsKey("folder") ? given.get("folder").isOn() : DEFAULT.watches,
+                given.containsKey("poll") ? given.get("poll").duration() : DEFAULT.poll,
+                given.containsKey("self-check") ? given.get("self-check").duration() : DEFAULT.selfCheck);
     }
 
-    private static Duration duration(Path file, Map<String, String> values, String name, Duration fallback) throws IOException {
-        String text = values.get(name);
-        if (text == null) {
-            return fallback;
+    /** @param label the file, the line and the name, for messages */
+    private record Setting(String label, String value) {
+
+        /** Quotes around several words are refused: they may mean one name with a space, whose parts must not be trusted. */
+        Set<String> users() throws IOException {
+            List<String> names = Stream.of(value.split("[, ]+")).filter(word -> !word.isEmpty()).map(Setting::unquoted).toList();
+            if (!names.stream().allMatch(USER_NAME.asMatchPredicate())) {
+                throw invalid("a list of user names, such as self root");
+            }
+            return Set.copyOf(names);
         }
-        return Durations.parse(text).filter(duration -> duration.toMillis() > 0)
-                .orElseThrow(() -> new IOException(file + ": " + name + " is a time such as 500ms or 2s, not " + text));
+
+        boolean isOn() throws IOException {
+            return switch (unquoted(value)) {
+                case "on" -> true;
+                case "off" -> false;
+                default -> throw invalid("on or off");
+            };
+        }
+
+        Duration duration() throws IOException {
+            return Durations.parse(unquoted(value)).filter(duration -> duration.toMillis() > 0).orElseThrow(() -> invalid("a time such as 500ms or 2s"));
+        }
+
+        private static String unquoted(String text) {
+            return text.replaceFirst("^([\"'])(.*)\\1$", "$2");
+        }
+
+        private IOException invalid(String expected) {
+            return new IOException(label + " is " + expected + ", not " + value);
+        }
     }
 
     /** @param self the user that runs the server */

@@ -37,6 +37,7 @@ class DeploySettingsTest {
     void commentAfterAValueIsIgnored() throws IOException {
         assertEquals(Set.of("self", "root"), read("owners = self root  # but not nobody").owners());
         assertEquals(Set.of("root"), read("owners = root# but not nobody").owners());
+        assertEquals(Set.of("self"), read("; trusted users\nowners = self   ; removed: nobody").owners());
         assertEquals(DeploySettings.DEFAULT.withoutFolder(), read("folder = off\t# was: folder = on"));
     }
 
@@ -54,7 +55,6 @@ class DeploySettingsTest {
     void valuesMayBeInQuotes() throws IOException {
         assertEquals(new DeploySettings(Set.of("self", "root"), false, Duration.ofMinutes(2), DeploySettings.DEFAULT.selfCheck()),
                 read("owners = \"self\", 'root'\nfolder = \"off\"\npoll = '2 minutes'"));
-        assertEquals(Set.of("\"domain", "admin\""), read("owners = \"domain admin\"").owners(), "the user admin is not meant");
     }
 
     @Test
@@ -65,6 +65,21 @@ class DeploySettingsTest {
         }
         assertEquals(temp.resolve("deploy.conf") + ", line 2: \"owner = x\" is none of [folder, owners, poll, self-check]",
                 assertThrows(IOException.class, () -> read("# first\nowner = x")).getMessage());
+    }
+
+    @Test
+    void ownersThatAreNoUserNamesAreRefusedWithTheirLine() throws IOException {
+        assertEquals(Set.of("ann@example.com", "LAB\\bo", "www-data", "1000"), read("owners = ann@example.com,\tLAB\\bo www-data 1000").owners());
+        for (String bad : List.of("\"domain admin\"", "[self, root]", "self // not nobody", "self (was nobody)", "self\uff0croot", "self -- nobody")) {
+            String message = assertThrows(IOException.class, () -> read("# first\nowners = " + bad), bad).getMessage();
+            assertEquals(temp.resolve("deploy.conf") + ", line 2: owners is a list of user names, such as self root, not " + bad, message);
+        }
+    }
+
+    @Test
+    void repeatedSettingIsRefused() {
+        assertEquals(temp.resolve("deploy.conf") + ", line 3: folder is already set in an earlier line; keep one of them",
+                assertThrows(IOException.class, () -> read("folder = off\npoll = 1s\nfolder = on")).getMessage());
     }
 
     @Test
