@@ -11,6 +11,8 @@ import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.RowKeys;
 import io.tenon.testkit.state.MemoryTables;
 import io.tenon.testkit.state.RecordedReply;
+import io.tenon.wire.etcdserverpb.HashKVRequest;
+import io.tenon.wire.etcdserverpb.HashKVResponse;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +60,18 @@ class ReadsTest {
         fresh.state.restore();
         fresh.workers.runAll();
         assertEquals(0, reply.answer().count());
+    }
+
+    @Test
+    void queuedReadsOfCallersThatHaveLeftDoNotRun() {
+        node.put("a", "1");
+        RecordedReply<HashKVResponse> hash = RecordedReply.of(reply -> node.mvcc.hashKv(HashKVRequest.getDefaultInstance(), MvccNode.CALLER, reply));
+        RecordedReply<RangeResult> list = RecordedReply.of(reply -> node.mvcc.range(MANY, MvccNode.CALLER, reply));
+        hash.cancel();
+        list.cancel();
+        node.workers.runAll();
+        assertEquals(Refusals.REQUEST_CANCELED, hash.refusal());
+        assertEquals(Refusals.REQUEST_CANCELED, list.refusal());
     }
 
     @Test

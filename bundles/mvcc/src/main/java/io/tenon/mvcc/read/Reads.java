@@ -144,13 +144,7 @@ public final class Reads {
 
     /** False also if the queue is full. The caller's thread then waits for the disk, and takes no further requests meanwhile. */
     private boolean queueForDisk(Request<?> request, Predicate<MvccView> mayFindRows) {
-        return !shortReads.areFast() && mayFindRows.test(newest) && shortReads.execute(() -> {
-            if (request.reply.isWanted()) {
-                runShort(request);
-            } else {
-                request.reply.refuse(Refusals.REQUEST_CANCELED);
-            }
-        });
+        return !shortReads.areFast() && mayFindRows.test(newest) && shortReads.execute(() -> runShort(request));
     }
 
     private <T> void runShort(Request<T> request) {
@@ -249,6 +243,11 @@ public final class Reads {
     private <T> void attempt(Attempt<T> attempt) {
         if (retired && attempt.hold.isEmpty()) {
             attempt.request.elsewhere.run();
+            return;
+        }
+        // Reads of callers that have left would keep the workers from all others.
+        if (attempt.hold.isEmpty() && !attempt.request.reply.isWanted()) {
+            attempt.refuse(Refusals.REQUEST_CANCELED);
             return;
         }
         long begunNanos = System.nanoTime();

@@ -1,7 +1,6 @@
 package io.tenon.mvcc.read;
 
 import io.tenon.api.Refusal;
-import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.answer.AnswerMemory;
 import io.tenon.api.answer.AnswerMemory.Share;
@@ -49,9 +48,6 @@ public final class ReservingRead<T> implements Reply<Consumer<Reply<T>>> {
     }
 
     private Consumer<Reply<T>> run(MvccView view) {
-        if (!reply.isWanted()) {
-            throw Refusals.REQUEST_CANCELED.asException();
-        }
         memory.rewindTo(0);
         try {
             return read.run(view, memory);
