@@ -42,6 +42,7 @@ final class ServedMember implements AutoCloseable {
     private static final long MIN_PAUSE_NANOS = 100_000;
     private static final long MAX_PAUSE_NANOS = 3_000_000;
 
+    final NodeMaintenance maintenance;
     private final InProcessMember member;
     private final ClientPorts ports;
     private final RawCalls client;
@@ -58,7 +59,7 @@ final class ServedMember implements AutoCloseable {
             seat.settle();
         }
         Cluster cluster = slots.cluster();
-        NodeMaintenance maintenance = new NodeMaintenance(member.config, InProcessMember.SAME_THREAD, cluster);
+        maintenance = new NodeMaintenance(member.config, InProcessMember.SAME_THREAD, cluster);
         maintenance.started(member.parts);
         CallServices calls = new CallServices(member.config, cluster, member.proposals, slots.service(Gate.class),
                 new RequestMemory(32 << 20, RequestMemory.STALL_TIME, System::nanoTime), new FilterChain());
@@ -79,7 +80,7 @@ final class ServedMember implements AutoCloseable {
         return result.join();
     }
 
-    private void stepUntil(BooleanSupplier done) {
+    void stepUntil(BooleanSupplier done) {
         long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
         long pauseNanos = MIN_PAUSE_NANOS;
         while (!done.getAsBoolean()) {

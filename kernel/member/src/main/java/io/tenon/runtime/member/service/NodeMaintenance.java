@@ -206,9 +206,18 @@ public final class NodeMaintenance implements Maintenance, LocalHealth {
         Rows rows = parts.storage().savedRows();
         if (!rows.acquire()) {
             reply.refuse(NO_ENGINE);
-        } else if (!workers.execute(() -> reply.accept(hashOf(parts, rows, revision)))) {
+        } else if (!workers.execute(() -> hashIfWanted(parts, rows, revision, reply))) {
             rows.release();
             reply.refuse(Refusals.TOO_MANY_REQUESTS);
+        }
+    }
+
+    private void hashIfWanted(NodeParts parts, Rows rows, long revision, Reply<HashResponse> reply) {
+        if (reply.isWanted()) {
+            reply.accept(hashOf(parts, rows, revision));
+        } else {
+            rows.release();
+            reply.refuse(Refusals.REQUEST_CANCELED);
         }
     }
 
