@@ -114,6 +114,14 @@ class WriteAnswerTest {
     }
 
     @Test
+    void pieceWaitsBeforeThoseOfReads() {
+        node.memory.pause();
+        update(LARGE_BYTES);
+        node.workers.runAll();
+        assertEquals(1, node.memory.firstCount());
+    }
+
+    @Test
     void pieceWithoutMemorySaysThatItWasApplied() {
         node.memory.limit(1);
         update(LARGE_BYTES);

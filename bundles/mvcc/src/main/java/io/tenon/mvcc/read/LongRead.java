@@ -295,7 +295,7 @@ public final class LongRead {
 
         private void readAgain(RowPieces rows, int wanted, List<ByteString> bytes, Taker taker) {
             reading = true;
-            memory.take(rows.pieceBytes(wanted), this::giveUp, Reply.of(share -> {
+            Reply<Share> onShare = Reply.of(share -> {
                 List<Share> shares = withSharesAhead(share, rows, wanted);
                 reads.readOn(viewPin, view -> rows.readPieces(wanted, shares.size(), view), Reply.<List<ByteString>>of(encoded -> {
                     for (int ahead = 1; ahead < encoded.size(); ahead++) {
@@ -313,7 +313,12 @@ public final class LongRead {
             }, refusal -> {
                 endReading();
                 taker.failed(forClient(refusal));
-            }));
+            });
+            if (isOfWrite) {
+                memory.takeFirst(rows.pieceBytes(wanted), this::giveUp, onShare);
+            } else {
+                memory.take(rows.pieceBytes(wanted), this::giveUp, onShare);
+            }
         }
 
         private void endReading() {

@@ -46,6 +46,9 @@ public interface AnswerMemory {
      */
     void take(long bytes, Runnable reclaim, Reply<Share> taker);
 
+    /** As {@link #take}, but before all callers that wait there: for a piece of a write's answer, which its client cannot ask for again. */
+    void takeFirst(long bytes, Runnable reclaim, Reply<Share> taker);
+
     /** A taken part of the budget. */
     interface Share {
 

@@ -17,6 +17,7 @@ public final class FakeAnswerMemory implements AnswerMemory {
     private long takenBytes;
     private long peakBytes;
     private long refusedCount;
+    private int firstCount;
     private boolean paused;
 
     /** @param limitBytes also that of the lists, at first */
@@ -110,6 +111,17 @@ public final class FakeAnswerMemory implements AnswerMemory {
         } else {
             takeAhead(bytes, reclaim).ifPresentOrElse(taker::accept, () -> taker.refuse(Refusals.TOO_MANY_REQUESTS));
         }
+    }
+
+    @Override
+    public void takeFirst(long bytes, Runnable reclaim, Reply<Share> taker) {
+        firstCount++;
+        take(bytes, reclaim, taker);
+    }
+
+    /** The number of calls of {@link #takeFirst}. */
+    public int firstCount() {
+        return firstCount;
     }
 
     private final class Taken implements Share {

@@ -8,22 +8,25 @@ import io.tenon.api.answer.AnswerMemory;
 import io.tenon.api.memory.HeapAccount;
 import io.tenon.api.memory.HeapBudget;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Grants the memory for answers in the order of the requests. A share that is idle for {@link #LONGEST_REST} is reclaimed as soon as others
- * wait, so a few clients that stop reading cannot block the others. Short lists may pass the queue, so that a long list does not stop ordinary pages.
+ * Grants the memory for answers in the order of the requests, those of writes first. A share that is idle for {@link #LONGEST_REST} is reclaimed as soon as
+ * others wait, so a few clients that stop reading cannot block the others. Short lists may pass the queue, so that a long list does not stop ordinary pages.
  *
  * <p>Thread-safe. Callbacks run outside of the lock.
  */
@@ -55,14 +58,18 @@ public final class AnswerBudget implements AnswerMemory {
     private final HeapAccount account;
     /** The share that has been idle longest comes first. */
     private final SequencedSet<Held> held = new LinkedHashSet<>();
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final Queue<Waiting> waiting = new PriorityQueue<>(Comparator.comparing(Waiting::turn).thenComparingLong(Waiting::number));
+    private long nextNumber;
     /** A thread is giving shares to waiting requests. One that releases its share at once must not call the next, because the stack would overflow. */
     private boolean granting;
     /** The part of {@link #takenBytes} that has passed the queue. No request waits for it, so none can starve. */
     private long passedBytes;
     private long refusedCount;
 
-    private record Waiting(Held share, Reply<Share> taker, long deadlineNanos) {
+    private enum Turn { FIRST, ORDINARY }
+
+    /** @param number in the order of the calls */
+    private record Waiting(Held share, Reply<Share> taker, long deadlineNanos, Turn turn, long number) {
     }
 
     /** @param listBytes of all lists together. Reads wait at half of it, and leave the rest to writes; a read that is alone may take all */
@@ -151,11 +158,22 @@ public final class AnswerBudget implements AnswerMemory {
 
     @Override
     public void take(long bytes, Runnable reclaim, Reply<Share> taker) {
+        take(bytes, reclaim, taker, Turn.ORDINARY);
+    }
+
+    @Override
+    public void takeFirst(long bytes, Runnable reclaim, Reply<Share> taker) {
+        take(bytes, reclaim, taker, Turn.FIRST);
+        // The share may fit, although that of the previous head of the queue does not.
+        grantWaiting();
+    }
+
+    private void take(long bytes, Runnable reclaim, Reply<Share> taker, Turn turn) {
         Optional<Share> share;
         synchronized (this) {
             share = tryTake(bytes, reclaim);
             if (share.isEmpty() && bytes <= maxShareBytes && waiting.size() < MOST_WAITING) {
-                waiting.add(new Waiting(new Held(bytes, reclaim), taker, clockNanos.getAsLong() + LONGEST_WAIT.toNanos()));
+                waiting.add(new Waiting(new Held(bytes, reclaim), taker, clockNanos.getAsLong() + LONGEST_WAIT.toNanos(), turn, nextNumber++));
                 if (waiting.size() == 1) {
                     later.execute(this::look);
                 }
@@ -184,9 +202,9 @@ public final class AnswerBudget implements AnswerMemory {
         List<Held> resting = new ArrayList<>();
         synchronized (this) {
             long nowNanos = clockNanos.getAsLong();
-            while (!waiting.isEmpty() && nowNanos - waiting.peek().deadlineNanos >= 0) {
-                late.add(waiting.poll());
-            }
+            Predicate<Waiting> isLate = waiter -> nowNanos - waiter.deadlineNanos >= 0;
+            waiting.stream().filter(isLate).forEach(late::add);
+            waiting.removeIf(isLate);
             refusedCount += late.size();
             if (!waiting.isEmpty()) {
                 resting.addAll(resting(takenBytes + waiting.peek().share.bytes - Math.min(limitBytes, account.limitBytes()), LONGEST_REST));

@@ -61,6 +61,36 @@ class AnswerBudgetTest {
         assertEquals(0, budget.takenBytes());
     }
 
+    private RecordedReply<Share> takeFirst(long bytes) {
+        return RecordedReply.of(reply -> budget.takeFirst(bytes, NEVER_ASKED_BACK, reply));
+    }
+
+    @Test
+    void piecesOfWritesComeBeforeWaitingReadsAndInOrder() {
+        Share held = take(70, NEVER_ASKED_BACK).answer();
+        RecordedReply<Share> read = take(60, NEVER_ASKED_BACK);
+        takeFirst(30).answer().release();
+        RecordedReply<Share> write = takeFirst(60);
+        RecordedReply<Share> laterWrite = takeFirst(60);
+        held.release();
+        assertFalse(laterWrite.done() || read.done());
+        write.answer().release();
+        assertFalse(read.done());
+        laterWrite.answer().release();
+        assertTrue(read.done());
+    }
+
+    @Test
+    void readBehindAWriteIsRefusedInTime() {
+        take(100, () -> { }).answer();
+        RecordedReply<Share> read = take(60, NEVER_ASKED_BACK);
+        pass(AnswerBudget.LONGEST_WAIT.dividedBy(2));
+        RecordedReply<Share> write = takeFirst(60);
+        pass(AnswerBudget.LONGEST_WAIT.dividedBy(2));
+        assertEquals(AnswerBudget.NO_ROOM, read.refusal());
+        assertFalse(write.done());
+    }
+
     @Test
     void oversizedAnswerIsGrantedAlone() {
         Share small = take(1, NEVER_ASKED_BACK).answer();
