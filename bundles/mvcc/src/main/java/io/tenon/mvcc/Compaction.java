@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compaction. The log entry makes old revisions unreadable at once. Every member removes their rows later, in slices and on its own: first from
- * the index, then from the store. Of each key the oldest go first, so a restart between any two slices finds a valid state, and begins the
+ * the index, then from the store. Of each key the oldest go first, so a restart between any two rows finds a valid state, and begins the
  * compaction again with the remaining rows.
  *
  * <p>Owned by the apply loop; the hash alone is computed on a worker.
@@ -200,11 +200,7 @@ final class Compaction {
     private void performSlice(ApplyContext context) {
         long sliceNanos = System.nanoTime();
         if (removing) {
-            List<RevisionRow> rows = new ArrayList<>();
-            forgotten.remove(pace.get().sliceRevisions, row -> {
-                rows.add(RevisionRow.of(row));
-                context.delete(Bucket.KEY, row);
-            });
+            List<RevisionRow> rows = removeRows(context);
             keyspace.summaries().remove(rows);
             results.counts.rowsRemoved(rows.size(), System.nanoTime() - sliceNanos);
         } else {
@@ -215,6 +211,21 @@ final class Compaction {
             results.counts.indexCompacted(System.nanoTime() - sliceNanos);
         }
         removing = !forgotten.isEmpty() && (removing || cursor.isEmpty() || forgotten.isFull());
+    }
+
+    /** Removes the rows of one slice from the store, as far as the engine keeps up. */
+    private List<RevisionRow> removeRows(ApplyContext context) {
+        List<RevisionRow> rows = new ArrayList<>();
+        int sliceRows = pace.get().sliceRevisions;
+        int before;
+        do {
+            before = rows.size();
+            forgotten.remove(Math.min(sliceRows - before, context.makeRoomForDeletions()), row -> {
+                rows.add(RevisionRow.of(row));
+                context.delete(Bucket.KEY, row);
+            });
+        } while (rows.size() > before && rows.size() < sliceRows);
+        return rows;
     }
 
     /** The number of slices that were due since the last tick. */

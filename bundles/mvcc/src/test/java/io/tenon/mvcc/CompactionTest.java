@@ -51,6 +51,24 @@ class CompactionTest {
     }
 
     @Test
+    void removalWaitsWhileTheEngineIsBehind() {
+        MvccNode whole = withHistory();
+        whole.compactNow(16);
+        MvccNode slow = withHistory();
+        slow.state.limitDeletions(0);
+        slow.compact(at(16)).answer();
+        List<String> before = rows(slow);
+        for (int tick = 0; tick < 100; tick++) {
+            slow.workers.runAll();
+            slow.state.tick(MvccNode.TICK_NANOS);
+        }
+        assertEquals(before, rows(slow));
+        slow.state.limitDeletions(1);
+        slow.settle();
+        assertEquals(rows(whole), rows(slow));
+    }
+
+    @Test
     void restartAfterAnySliceEndsInTheSameState() {
         MvccNode whole = withHistory();
         whole.compactNow(16);

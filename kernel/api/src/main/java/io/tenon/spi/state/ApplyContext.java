@@ -23,6 +23,14 @@ public interface ApplyContext {
 
     void delete(Bucket bucket, byte[] key);
 
+    /**
+     * Returns how many rows a tick may delete next; 0 while the engine is behind. The kernel may give the rows so far to the engine first, so they have to be a
+     * state that a restart can begin with. Called only in a tick.
+     */
+    default int makeRoomForDeletions() {
+        return Integer.MAX_VALUE;
+    }
+
     /** All rows, with those written so far in this and earlier entries. */
     Rows rows();
 

@@ -34,6 +34,7 @@ public final class StateNode {
     private final List<StateMachine> machines;
     private final FakePorts ports;
     private MemoryRows published;
+    private int deletionRoom = Integer.MAX_VALUE;
     private boolean changed = true;
     private LogMark mark;
     /** Overflows after a second: times must be compared by their difference. */
@@ -141,6 +142,11 @@ public final class StateNode {
         }
     }
 
+    /** Sets the answer of {@link ApplyContext#makeRoomForDeletions}. */
+    public void limitDeletions(int rows) {
+        deletionRoom = rows;
+    }
+
     /** A copy of all rows, as a restarted node would find them. */
     public MemoryTables saved() {
         return tables.copy();
@@ -229,6 +235,11 @@ public final class StateNode {
             checkUse(bucket);
             changed = true;
             tables.delete(bucket, key);
+        }
+
+        @Override
+        public int makeRoomForDeletions() {
+            return deletionRoom;
         }
 
         private void checkUse(Bucket bucket) {

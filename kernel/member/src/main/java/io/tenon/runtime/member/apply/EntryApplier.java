@@ -305,6 +305,11 @@ final class EntryApplier {
         }
 
         @Override
+        public int makeRoomForDeletions() {
+            return parts.storage.makeRoomForDeletions(mark, nowNanos);
+        }
+
+        @Override
         public Rows rows() {
             return parts.storage.rows();
         }

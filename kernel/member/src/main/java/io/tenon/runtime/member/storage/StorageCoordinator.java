@@ -40,6 +40,10 @@ public final class StorageCoordinator {
 
     /** Deletions that seal a batch. Fewer than other changes: new rows share pages, but each deletion may touch a page of its own. */
     private static final int MOST_DELETIONS = 1_000;
+    /** An engine holds the page of a deleted row in the heap until its commit ends, and once more in the buffer of that commit. */
+    private static final int DELETION_BYTES = 32 << 10;
+    private static final int MIN_BATCH_DELETIONS = 64;
+    private static final int MAX_BATCHES_OF_DELETIONS = 32;
 
     /** Copies of derived rows may take a quarter of the limit of unsaved rows, and each commit of those that are not copied an eighth. */
     private static final int TAIL_PARTS_PER_COPIES = 4;
@@ -140,6 +144,20 @@ public final class StorageCoordinator {
     public void delete(Bucket bucket, byte[] key) {
         open().delete(bucket, key);
         changes.delete(bucket, key);
+    }
+
+    /** Seals the open batch if it has all the deletions that one commit may have, and returns how many may follow. Called between entries. */
+    public int makeRoomForDeletions(LogMark applied, long nowNanos) {
+        int maxDeletions = maxBatchDeletions();
+        if (open().deletions() >= maxDeletions) {
+            sealIfDue(applied, nowNanos);
+        }
+        boolean isBehind = segments.stream().mapToLong(MemTable::deletions).sum() >= (long) MAX_BATCHES_OF_DELETIONS * maxDeletions;
+        return isBehind ? 0 : Math.max(0, maxDeletions - open().deletions());
+    }
+
+    private int maxBatchDeletions() {
+        return Math.clamp(limits.mostTailBytes() / DELETION_BYTES, MIN_BATCH_DELETIONS, Integer.MAX_VALUE);
     }
 
     /** The rows that a continuous backup has not released. Thread-safe. */
@@ -249,7 +267,8 @@ public final class StorageCoordinator {
         }
         boolean isFull = open.sizeBytes() >= limits.batchBytes();
         boolean due = nowNanos - dueAtNanos() >= 0 || open.hasDerivedRows() || open.operations() >= limits.batchOps()
-                || open.deletions() >= MOST_DELETIONS || (open.sizeBytes() >= MAX_IDLE_BATCH_BYTES && sealedBytes.get() == 0);
+                || open.deletions() >= Math.min(MOST_DELETIONS, maxBatchDeletions())
+                || (open.sizeBytes() >= MAX_IDLE_BATCH_BYTES && sealedBytes.get() == 0);
         if (engine.isPresent() && (isFull ? engine.get().hasRoomForFullBatch() : due && engine.get().hasRoom())) {
             seal(applied, nowNanos);
         }

@@ -10,6 +10,7 @@ import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.RowKeys;
 import io.tenon.testkit.ManualLoopHost;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -207,6 +208,23 @@ class StorageCoordinatorTest {
             loops.stepUntilIdle();
         }
         assertEquals(List.of(20, 20), session.batches);
+    }
+
+    private int deleteWhileThereIsRoom() {
+        int deleted = 0;
+        while (storage.makeRoomForDeletions(mark(1), loops.nowNanos()) > 0) {
+            storage.delete(Bucket.META, Integer.toString(deleted++).getBytes(StandardCharsets.US_ASCII));
+        }
+        return deleted;
+    }
+
+    @Test
+    void deletionsOfATickComeInSmallBatchesAndWaitForTheEngine() {
+        assertEquals(32 * 512, deleteWhileThereIsRoom());
+        assertEquals(0, deleteWhileThereIsRoom());
+        loops.stepUntilIdle();
+        assertEquals(Collections.nCopies(32, 512), session.batches);
+        assertEquals(32 * 512, deleteWhileThereIsRoom());
     }
 
     @Test
