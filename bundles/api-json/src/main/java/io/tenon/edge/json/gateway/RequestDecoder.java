@@ -24,7 +24,7 @@ final class RequestDecoder {
     private JsonSplitter texts = new JsonSplitter();
     private final RequestMemory.Body memory;
     private boolean closed;
-    /** The text was dropped, because it came too slowly while others needed its memory. */
+    /** The text was dropped, because it found no memory, or came too slowly while others needed its memory. */
     private boolean dropped;
 
     /**
@@ -52,14 +52,20 @@ final class RequestDecoder {
     /** A complete request does not need its memory any more. An incomplete one may be slow only because this member is busy, so it gets an answer. */
     private synchronized void lost(Runnable abort) {
         if (!closed && texts.heldBytes() > 0 && !memory.isHeld()) {
-            dropped = true;
-            texts = new JsonSplitter();
+            drop();
             CompletableFuture.delayedExecutor(RequestMemory.REFUSAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).execute(() -> {
                 if (isUnanswered()) {
                     abort.run();
                 }
             });
         }
+    }
+
+    /** The next piece of text, or its end, gets the refusal. */
+    private void drop() {
+        dropped = true;
+        texts = new JsonSplitter();
+        memory.release();
     }
 
     private synchronized boolean isUnanswered() {
@@ -77,6 +83,7 @@ final class RequestDecoder {
                     + limits.textBytes() + ")"));
         }
         if (closed || !memory.hold(texts.heldBytes())) {
+            drop();
             return Optional.of(refused(Status.RESOURCE_EXHAUSTED, Refusals.TOO_MANY_REQUESTS.text()));
         }
         Optional<Next> next = next();
@@ -140,9 +147,10 @@ final class RequestDecoder {
         }
     }
 
-    /** Stops reading. Idempotent. */
+    /** Stops reading. The call may refer to this object for long, while the rest of a refused request arrives. Idempotent. */
     synchronized void close() {
         closed = true;
+        texts = new JsonSplitter();
         memory.release();
     }
 }

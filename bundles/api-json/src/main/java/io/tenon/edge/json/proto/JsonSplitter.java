@@ -1,21 +1,30 @@
 package io.tenon.edge.json.proto;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
 
 /** Splits a client's input into JSON values. Holds the current value and the input behind it; the caller limits both. Not thread-safe. */
 public final class JsonSplitter {
     private static final byte[] NOTHING = {};
+    private static final int MIN_BLOCK_BYTES = 16 << 10;
 
     private JsonScanner scanner = new JsonScanner();
+    /** The beginning of the current value. One growing array would take up to twice the bytes that are counted. */
+    private final List<ByteString> blocks = new ArrayList<>();
+    private int blockBytes;
+    /** The part of the current value behind the blocks. */
     private ByteArrayOutputStream value = new ByteArrayOutputStream();
     private byte[] rest = NOTHING;
     private int restAt;
 
     /** Bytes that are held. */
     public int heldBytes() {
-        return value.size() + rest.length - restAt;
+        return blockBytes + value.size() + rest.length - restAt;
     }
 
     /** Adds input. Called only after {@link #next} has found nothing. */
@@ -32,6 +41,9 @@ public final class JsonSplitter {
         int end = scanner.scan(rest, restAt, rest.length);
         value.write(rest, restAt, end - restAt);
         restAt = end;
+        if (value.size() >= MIN_BLOCK_BYTES) {
+            endBlock();
+        }
         if (restAt == rest.length) {
             add(NOTHING);
         }
@@ -48,10 +60,18 @@ public final class JsonSplitter {
         if (!scanner.hasEnded()) {
             return Optional.empty();
         }
-        byte[] whole = value.toByteArray();
-        value = new ByteArrayOutputStream();
+        endBlock();
+        byte[] whole = ByteString.copyFrom(blocks).toByteArray();
+        blocks.clear();
+        blockBytes = 0;
         scanner = new JsonScanner();
         return Optional.of(whole);
+    }
+
+    private void endBlock() {
+        blocks.add(UnsafeByteOperations.unsafeWrap(value.toByteArray()));
+        blockBytes += value.size();
+        value = new ByteArrayOutputStream();
     }
 
     private static boolean isSpace(byte letter) {

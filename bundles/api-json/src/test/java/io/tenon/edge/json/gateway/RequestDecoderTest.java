@@ -34,4 +34,17 @@ class RequestDecoderTest {
         Next.Refused refused = assertInstanceOf(Next.Refused.class, decoder.add("\"}".getBytes(StandardCharsets.US_ASCII)).orElseThrow());
         assertTrue(refused.status().toString().contains(Refusals.TOO_MANY_REQUESTS.text()));
     }
+
+    @Test
+    void textWithoutMemoryIsDroppedAtOnce() {
+        RequestMemory memory = new RequestMemory(MEMORY_BYTES, RequestMemory.STALL_TIME, () -> 0);
+        RequestDecoder decoder = new RequestDecoder(PutRequest.getDescriptor(), new RequestDecoder.Limits(MEMORY_BYTES, memory, new ReentrantLock()),
+                () -> { });
+        byte[] half = "A".repeat(MEMORY_BYTES / 2).getBytes(StandardCharsets.US_ASCII);
+        assertEquals(Optional.empty(), decoder.add("{\"value\":\"".getBytes(StandardCharsets.US_ASCII)));
+        assertEquals(Optional.empty(), decoder.add(half));
+        assertInstanceOf(Next.Refused.class, decoder.add(half).orElseThrow());
+        assertEquals(0, memory.takenBytes());
+        assertTrue(assertInstanceOf(Next.Refused.class, decoder.end()).status().toString().contains(Refusals.TOO_MANY_REQUESTS.text()));
+    }
 }
