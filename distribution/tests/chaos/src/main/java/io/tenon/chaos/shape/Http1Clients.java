@@ -10,13 +10,12 @@ import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.concurrent.SubmissionPublisher;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.IntStream;
 
 /** The JSON gateway and the v2 API over HTTP/1.1, with a connection for each open call. */
 final class Http1Clients implements ClientGroup {
@@ -52,11 +51,18 @@ final class Http1Clients implements ClientGroup {
         if (body.length <= PIECE_BYTES) {
             return HttpRequest.BodyPublishers.ofByteArray(body);
         }
-        Iterable<byte[]> pieces = () -> IntStream.iterate(0, from -> from < body.length, from -> from + PIECE_BYTES).mapToObj(from -> {
-            LockSupport.parkNanos(PIECE_TIME.toNanos());
-            return Arrays.copyOfRange(body, from, Math.min(body.length, from + PIECE_BYTES));
-        }).iterator();
-        return HttpRequest.BodyPublishers.fromPublisher(HttpRequest.BodyPublishers.ofByteArrays(pieces), body.length);
+        return HttpRequest.BodyPublishers.fromPublisher(subscriber -> Thread.startVirtualThread(() -> sendPieces(body, subscriber)), body.length);
+    }
+
+    /** Runs on a thread of its own: a pause on the client's thread would hold up all other uploads. */
+    private static void sendPieces(byte[] body, Flow.Subscriber<? super ByteBuffer> subscriber) {
+        try (SubmissionPublisher<ByteBuffer> pieces = new SubmissionPublisher<>()) {
+            pieces.subscribe(subscriber);
+            for (int from = 0; from < body.length; from += PIECE_BYTES) {
+                LockSupport.parkNanos(PIECE_TIME.toNanos());
+                pieces.submit(ByteBuffer.wrap(body, from, Math.min(PIECE_BYTES, body.length - from)));
+            }
+        }
     }
 
     private HttpResponse.BodySubscriber<Answer> answerOf(HttpResponse.ResponseInfo response) {
