@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -17,8 +16,8 @@ import java.util.TreeMap;
  * and to accept writes again when those are deleted.
  */
 final class ShapeTrial {
-    /** For each run. The small run has enough time whenever the large one can tell anything about growth. */
-    private static final List<Duration> STEP_TIMES = List.of(Duration.ofSeconds(1), Duration.ofSeconds(4));
+    /** The small run has enough time whenever the large one can tell anything about growth. */
+    private static final int SMALL_STEP_PARTS = 4;
 
     private final LoadShape shape;
     private final ShapeMembers members;
@@ -38,6 +37,10 @@ final class ShapeTrial {
         }
     }
 
+    /** @param step of the large run */
+    record Times(Duration probeTimeout, Duration step) {
+    }
+
     private ShapeTrial(LoadShape shape, ShapeMembers members, ShapeOperator operator, PrintStream out) {
         this.shape = shape;
         this.members = members;
@@ -46,10 +49,10 @@ final class ShapeTrial {
     }
 
     /** @param folder for the members' data and logs */
-    static Verdict run(LoadShape shape, Path folder, Duration probeTimeout, PrintStream out) throws IOException, InterruptedException {
+    static Verdict run(LoadShape shape, Path folder, Times times, PrintStream out) throws IOException, InterruptedException {
         try (ShapeMembers members = new ShapeMembers(shape, folder); ShapeOperator operator = new ShapeOperator(members.addresses().getFirst())) {
             try {
-                return new ShapeTrial(shape, members, operator, out).run(probeTimeout);
+                return new ShapeTrial(shape, members, operator, out).run(times);
             } catch (AssertionError | IOException | RuntimeException failure) {
                 // A member closes its connections a moment before its process has ended.
                 Thread.sleep(Duration.ofSeconds(1));
@@ -58,20 +61,20 @@ final class ShapeTrial {
         }
     }
 
-    private Verdict run(Duration probeTimeout) throws IOException, InterruptedException {
+    private Verdict run(Times times) throws IOException, InterruptedException {
         members.start();
         Work small;
         Work large;
-        try (LivenessProbe probe = new LivenessProbe(member(), probeTimeout)) {
+        try (LivenessProbe probe = new LivenessProbe(member(), times.probeTimeout)) {
             if (shape.size(Dimension.PERMISSIONS) > 0) {
                 operator.enableAuthentication();
             }
-            small = measure("small", new LoadKeys(shape.shrunk(), 0));
+            small = measure("small", new LoadKeys(shape.shrunk(), 0), times.step.dividedBy(SMALL_STEP_PARTS));
             clear();
             if (shape.has(Trait.NEARLY_FULL)) {
                 operator.addBallast();
             }
-            large = measure("large", new LoadKeys(shape, 1));
+            large = measure("large", new LoadKeys(shape, 1), times.step);
             require(probe.failure());
         }
         restart();
@@ -79,13 +82,13 @@ final class ShapeTrial {
         return large.outgrows(small) ? new Verdict.Outgrown("the work has grown from " + small + " to " + large) : new Verdict.Passed();
     }
 
-    private Work measure(String name, LoadKeys keys) throws IOException, InterruptedException {
+    private Work measure(String name, LoadKeys keys, Duration stepTime) throws IOException, InterruptedException {
         LoadCalls calls = shape.protocol() == LoadShape.Protocol.V2 ? new V2Load(keys) : new V3Load(keys, operator.sessionFor(keys.shape()));
         Work before = Work.of(members);
         Optional<ServerProcess> paused = shape.has(Trait.PAUSED_FOLLOWER) ? Optional.of(follower()) : Optional.empty();
         paused.ifPresent(ServerProcess::pause);
         ShapeRun.Result result;
-        try (ShapeRun run = new ShapeRun(keys.shape(), calls, member(), STEP_TIMES.get(keys.run()))) {
+        try (ShapeRun run = new ShapeRun(keys.shape(), calls, member(), stepTime)) {
             result = run.run();
         } finally {
             paused.ifPresent(ServerProcess::resume);

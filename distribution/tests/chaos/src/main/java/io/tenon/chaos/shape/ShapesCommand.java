@@ -31,6 +31,10 @@ public final class ShapesCommand implements Callable<Integer> {
     @Option(names = "--probe-seconds", paramLabel = "S", description = "time in which /livez has to answer (default: ${DEFAULT-VALUE})")
     private int probeSeconds = 5;
 
+    @Option(names = "--step-seconds", paramLabel = "S", description = "time after which a step of the large run begins no more writes; the small run "
+            + "gets a quarter (default: ${DEFAULT-VALUE})")
+    private int stepSeconds = 4;
+
     @Option(names = "--without", split = ",", paramLabel = "TRAIT", description = "leave these traits out, to find the cause of a failure: "
             + "${COMPLETION-CANDIDATES}")
     private Set<LoadShape.Trait> omitted = Set.of();
@@ -40,8 +44,8 @@ public final class ShapesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (loads < 1 || probeSeconds < 1) {
-            throw new IllegalArgumentException("--loads and --probe-seconds have to be positive");
+        if (loads < 1 || probeSeconds < 1 || stepSeconds < 1) {
+            throw new IllegalArgumentException("--loads, --probe-seconds and --step-seconds have to be positive");
         }
         long[] all = seeds.stream().flatMapToLong(first -> LongStream.range(first, first + loads)).toArray();
         List<Long> failed = new ArrayList<>();
@@ -80,7 +84,7 @@ public final class ShapesCommand implements Callable<Integer> {
     private Verdict trial(LoadShape shape) throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory("tenon-shape");
         long startNanos = System.nanoTime();
-        Verdict verdict = ShapeTrial.run(shape, folder, Duration.ofSeconds(probeSeconds), System.out);
+        Verdict verdict = ShapeTrial.run(shape, folder, new ShapeTrial.Times(Duration.ofSeconds(probeSeconds), Duration.ofSeconds(stepSeconds)), System.out);
         System.out.println("  took " + Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() + " s");
         if (verdict instanceof Verdict.Failed) {
             System.out.println("  data and logs are in " + folder);
