@@ -428,7 +428,7 @@ public final class ApplyLoop implements Loop, CommitSink {
             applying = applyCommitted();
             storage.sealIfDue(applied, nowNanos);
         }
-        catchingUp = isHeldUp() || catchingUp && lag() > ProposalCheck.MOST_ENTRIES_BEHIND;
+        catchingUp = isHeldUp() || catchingUp && lag() > ProposalCheck.MAX_ENTRIES_BEHIND;
         if (applying > 0 || stale || storage.rowsChanged()) {
             publish();
         }

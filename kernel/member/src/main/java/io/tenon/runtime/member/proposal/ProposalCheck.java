@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 @FunctionalInterface
 public interface ProposalCheck {
     /** etcd's limit of committed entries that wait to be applied. */
-    long MOST_ENTRIES_BEHIND = 5_000;
+    long MAX_ENTRIES_BEHIND = 5_000;
 
     /** Why the request is not proposed, or empty. */
     Optional<Refusal> check(RequestKind kind, InternalRaftRequest request);
@@ -29,7 +29,7 @@ public interface ProposalCheck {
      * @param entriesBehind committed entries that are not applied; 0 while a state machine is being replaced; called on any thread
      */
     static ProposalCheck unlessBehind(LongSupplier entriesBehind, ProposalCheck other) {
-        return unlessBusy((_, _) -> entriesBehind.getAsLong() > MOST_ENTRIES_BEHIND, other);
+        return unlessBusy((_, _) -> entriesBehind.getAsLong() > MAX_ENTRIES_BEHIND, other);
     }
 
     /** As {@link #unlessBehind}, for any limit of the load. */

@@ -261,15 +261,15 @@ class ApplyLoopTest {
     void backlogOfReplacementDoesNotCountAsLag() {
         loop.mustRun(() -> loop.pause(true));
         step();
-        consensus.commitFar(3 * ProposalCheck.MOST_ENTRIES_BEHIND);
+        consensus.commitFar(3 * ProposalCheck.MAX_ENTRIES_BEHIND);
         loop.mustRun(() -> loop.pause(false));
         step();
         assertEquals(0, loop.entriesBehind());
         consensus.commitFar(0);
         step();
-        consensus.commitFar(3 * ProposalCheck.MOST_ENTRIES_BEHIND);
+        consensus.commitFar(3 * ProposalCheck.MAX_ENTRIES_BEHIND);
         step();
-        assertEquals(3 * ProposalCheck.MOST_ENTRIES_BEHIND, loop.entriesBehind(), "it had caught up");
+        assertEquals(3 * ProposalCheck.MAX_ENTRIES_BEHIND, loop.entriesBehind(), "it had caught up");
     }
 
     @Test

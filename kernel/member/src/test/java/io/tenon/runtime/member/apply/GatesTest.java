@@ -86,7 +86,7 @@ class GatesTest {
 
     @Test
     void proposalsAreRefusedWhileMemberLags() {
-        AtomicLong behind = new AtomicLong(ProposalCheck.MOST_ENTRIES_BEHIND);
+        AtomicLong behind = new AtomicLong(ProposalCheck.MAX_ENTRIES_BEHIND);
         ProposalCheck gate = ProposalCheck.unlessBehind(behind::get, (kind, request) -> Optional.empty());
         assertEquals(Optional.empty(), gate.check(RequestKind.PUT, put(1)));
         behind.incrementAndGet();

@@ -65,7 +65,7 @@ class ReservedPlacesTest {
 
     @Test
     void urgentRequestsPassTheLimitOfUnappliedEntries() {
-        entriesBehind = ProposalCheck.MOST_ENTRIES_BEHIND + 1;
+        entriesBehind = ProposalCheck.MAX_ENTRIES_BEHIND + 1;
         assertOnlyUrgentRequestsPass();
     }
 
@@ -79,7 +79,7 @@ class ReservedPlacesTest {
 
     @Test
     void attributesOfAMemberAreUrgentAsAV2Request() {
-        entriesBehind = ProposalCheck.MOST_ENTRIES_BEHIND + 1;
+        entriesBehind = ProposalCheck.MAX_ENTRIES_BEHIND + 1;
         Request.Builder put = Request.newBuilder().setMethod("PUT");
         assertFalse(propose(InternalRaftRequest.newBuilder().setV2(put.setPath("/0/members/1/attributes")).build()).done());
         assertEquals(Refusals.TOO_MANY_REQUESTS, propose(InternalRaftRequest.newBuilder().setV2(put.setPath("/1/key")).build()).refusal());
@@ -94,7 +94,7 @@ class ReservedPlacesTest {
         assertFalse(expire().done());
 
         pipeline.tick(TIMEOUT_NANOS, LogMark.ZERO);
-        entriesBehind = ProposalCheck.MOST_ENTRIES_BEHIND + 1;
+        entriesBehind = ProposalCheck.MAX_ENTRIES_BEHIND + 1;
         assertOnlyUrgentRequestsPass();
     }
 

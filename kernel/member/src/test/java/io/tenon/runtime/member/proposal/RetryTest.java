@@ -173,7 +173,7 @@ class RetryTest {
     @Test
     void quotaIsCheckedAgainButTheLoadIsNot() {
         RecordedReply<?> reply = propose(Kind.REQUEST, Precondition.NONE);
-        entriesBehind = ProposalCheck.MOST_ENTRIES_BEHIND + 1;
+        entriesBehind = ProposalCheck.MAX_ENTRIES_BEHIND + 1;
         lose();
         assertFalse(reply.done());
         quota = Optional.of(Refusals.NO_SPACE);
