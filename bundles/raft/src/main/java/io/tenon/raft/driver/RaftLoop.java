@@ -68,8 +68,8 @@ final class RaftLoop implements Loop {
     private final ProposalBatcher proposals;
     private final ReadIndexRounds reads;
     private final Ticker ticker;
-    /** Consumers of the inboxes, made once: until a method is optimized, the JVM makes such an object by a native call. */
     private final ApplyBacklog backlog = new ApplyBacklog();
+    /** Consumers of the inboxes, made once: until a method is optimized, the JVM makes such an object by a native call. */
     private final Consumer<Message> receiveMessage;
     private final Consumer<ReadIndexReply> gatherRead;
     private final LongAdder lateHeartbeats = new LongAdder();
