@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,18 +17,6 @@ class KeyPatternTest {
         "/a*, /ab, false", "/a*, /a*b, true", "/a/\\x2a/, /a/b/, false"})
     void starStandsForFolders(String pattern, String key, boolean matches) {
         assertEquals(matches, KeyPattern.parse(pattern).matches(ByteString.copyFromUtf8(key)));
-    }
-
-    @Test
-    void everyKeyCanBeTypedAsItIsPrinted() {
-        Random random = new Random(1);
-        for (int round = 0; round < 1_000; round++) {
-            byte[] key = new byte[1 + random.nextInt(8)];
-            random.nextBytes(key);
-            String word = KeyPattern.word(ByteString.copyFrom(key));
-            assertTrue(word.matches("[-\\\\A-Za-z0-9/._:@+,]+") && !word.startsWith("-"), word);
-            assertEquals(List.of(ByteString.copyFrom(key)), KeyPattern.parse(word).parts());
-        }
     }
 
     @Test

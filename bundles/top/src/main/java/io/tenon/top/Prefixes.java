@@ -2,8 +2,8 @@ package io.tenon.top;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.kv.KeyPrefix;
+import io.tenon.commands.KeyText;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -114,16 +114,7 @@ final class Prefixes {
 
     /** The prefix as the shell prints keys. */
     static String printable(String prefix) {
-        StringBuilder text = new StringBuilder();
-        for (int at = 0; at < prefix.length(); at++) {
-            char character = prefix.charAt(at);
-            if (character > ' ' && character <= '~') {
-                text.append(character == '\\' ? "\\" : "").append(character);
-            } else {
-                text.append("\\x").append(HexFormat.of().toHexDigits((byte) character));
-            }
-        }
-        return text.toString();
+        return KeyText.of(ByteString.copyFrom(prefix, StandardCharsets.ISO_8859_1));
     }
 
     /**

@@ -66,6 +66,6 @@ class PrefixesTest {
 
     @Test
     void invisibleBytesAreEscaped() {
-        assertEquals("/\\x1b\\x0a\\x20\\\\\\xc3\\xa4/", Prefixes.printable(of("/\033\n \\ä/x", "")));
+        assertEquals("/\\x1b\\x0a \\ä/", Prefixes.printable(of("/\033\n \\ä/x", "")));
     }
 }

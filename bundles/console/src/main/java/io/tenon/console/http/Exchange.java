@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.api.text.Durations;
+import io.tenon.commands.KeyText;
 import io.tenon.commands.Times;
 import io.tenon.http.HttpResponses;
 import java.io.ByteArrayInputStream;

@@ -11,6 +11,7 @@ import io.tenon.api.history.DeletionAuthors;
 import io.tenon.api.history.DeletionAuthors.Clients;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.commands.KeyPattern;
+import io.tenon.commands.KeyText;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
 import io.tenon.shell.text.Table;
@@ -46,7 +47,7 @@ public final class DeletedCommand extends Command {
             "deleted            " + USUAL_LIMIT + " lines, newest first: the latest actions, and those with most keys; 'undo N' restores one",
             "deleted 4-157      opens a burst: the deletions with these numbers",
             "deleted PREFIX     those whose keys may begin with this; a folder may be *",
-            "deleted WORD       those with this number, namespace or word in WHAT",
+            "deleted WORD       those with this number, namespace or word in WHAT, or in their first or last key",
             "deleted --all      all of them, each on a line, and Kubernetes' routine cleanup",
             "Keys that ended with their lease are not listed."), "deleted");
 
@@ -195,7 +196,8 @@ public final class DeletedCommand extends Command {
         ByteString start = pattern.parts().getFirst();
         boolean hasKeys = pattern.parts().size() == 1 ? group.prefix().startsWith(start) || start.startsWith(group.prefix())
                 : pattern.matches(group.first()) || pattern.matches(group.last());
-        return hasKeys || filter.equals(prefix(group).text()) || hasNumber(group, filter) || filter.equals(group.namespace())
+        boolean hasName = filter.matches("[^/]*[^/0-9][^/]*") && (KeyText.contains(group.first(), start) || KeyText.contains(group.last(), start));
+        return hasKeys || hasName || filter.equals(prefix(group).text()) || hasNumber(group, filter) || filter.equals(group.namespace())
                 || group.title().toLowerCase(Locale.ROOT).contains(filter.toLowerCase(Locale.ROOT));
     }
 
@@ -221,7 +223,7 @@ public final class DeletedCommand extends Command {
     private static Cell prefix(DeletedGroup group) {
         Cell prefix = Cell.typedKey(group.prefix());
         return group.namespace().isEmpty() ? prefix
-                : prefix.reads(prefix.text().replaceFirst("/(namespaces|services)/$", "/") + "*/" + namespace(group).text() + "/");
+                : prefix.reads(prefix.text().replaceFirst("/(namespaces|services)/(?='?$)", "/") + "*/" + namespace(group).text() + "/");
     }
 
     /** It is a part of keys, which may have any bytes. */

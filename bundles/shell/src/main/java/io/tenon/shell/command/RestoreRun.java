@@ -157,7 +157,7 @@ final class RestoreRun implements RestoreListener {
     /** Takes the values of an option that the command of the preview has to repeat. */
     List<String> repeatedOptions(String name) {
         List<String> values = arguments.options(name);
-        values.forEach(value -> repeated.add(name + " " + (value.matches("[-\\w/.:@+,*\\\\]+") ? value : '"' + value + '"')));
+        values.forEach(value -> repeated.add(name + " " + (value.isEmpty() ? "\"\"" : KeyPattern.quoted(value))));
         return values;
     }
 

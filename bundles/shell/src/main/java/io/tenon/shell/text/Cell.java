@@ -6,6 +6,7 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import io.tenon.commands.KeyPattern;
+import io.tenon.commands.KeyText;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -22,6 +23,8 @@ import java.util.Optional;
 public record Cell(String text, JsonElement json, Side side) {
     private static final double NANOS_PER_MILLI = 1e6;
     private static final int MOST_KEY_COLUMNS = 48;
+    /** A character has up to four bytes. */
+    private static final int MAX_SHOWN_BYTES = 4 * MOST_KEY_COLUMNS;
     private static final String CUT = "...";
 
     /** The alignment of a value in its column. */
@@ -105,35 +108,25 @@ public record Cell(String text, JsonElement json, Side side) {
         return new Cell(text, json, Side.LEFT);
     }
 
-    /** The key, shortened for people if it is long; programs get all of it. */
+    /** As {@link #typedKey}, but shortened for people if it is long. */
     public static Cell key(ByteString key) {
-        String whole = word(key);
-        String shown = whole.length() <= MOST_KEY_COLUMNS ? whole : whole.substring(0, MOST_KEY_COLUMNS - CUT.length()) + CUT;
-        return new Cell(shown, new JsonPrimitive(whole), Side.LEFT);
+        return Cell.of(KeyText.of(key)).reads(shortened(KeyPattern.word(KeyText.beginning(key, MAX_SHOWN_BYTES)), key));
     }
 
-    /** As {@link #key} for programs. People get all of it, as a word that commands take. */
+    /** The key as a word that commands take. Programs get it without quotes. */
     public static Cell typedKey(ByteString key) {
-        return key(key).reads(KeyPattern.word(key));
+        return Cell.of(KeyText.of(key)).reads(KeyPattern.word(key));
     }
 
-    /** As {@link #key} for people, without the cost of a long value. Programs get only its beginning. */
+    /** The beginning of a value, without the cost of a long one. */
     public static Cell beginning(ByteString value) {
-        return key(value.substring(0, Math.min(value.size(), MOST_KEY_COLUMNS + 1)));
+        return Cell.of(shortened(KeyText.preview(value, MAX_SHOWN_BYTES), value));
     }
 
-    /** Bytes that are not printable ASCII become {@code \xNN}: a key is one word, of the same width on any terminal. A backslash is doubled. */
-    static String word(ByteString key) {
-        StringBuilder text = new StringBuilder();
-        for (byte one : key) {
-            if (one == '\\') {
-                text.append("\\\\");
-            } else if (one > ' ' && one < 127) {
-                text.append((char) one);
-            } else {
-                text.append("\\x").append(HexFormat.of().toHexDigits(one));
-            }
-        }
-        return text.toString();
+    /** @param text of the first {@link #MAX_SHOWN_BYTES} of these bytes */
+    private static String shortened(String text, ByteString bytes) {
+        int characters = text.codePointCount(0, text.length());
+        return characters <= MOST_KEY_COLUMNS && bytes.size() <= MAX_SHOWN_BYTES ? text
+                : text.substring(0, text.offsetByCodePoints(0, Math.min(characters, MOST_KEY_COLUMNS - CUT.length()))) + CUT;
     }
 }

@@ -28,8 +28,18 @@ class DeletedCommandTest {
                 DeletedGroup.Request.KEYS, "", DeletedGroup.Values.BIN, "", false,
                 DeletedGroup.Undone.NO, Optional.empty());
         Report report = DeletedCommand.report(new FixedRecovery(List.of(group)), "", 20, View.DELETIONS);
-        assertTrue(report.text().contains("/registry/*/a\\x1b\\x5b2J\\xc2\\x9b/"), report::text);
+        assertTrue(report.text().contains("/registry/*/'a\\x1b[2J\\xc2\\x9b'/"), report::text);
         assertEquals(0, (report.text() + report.json()).chars().filter(one -> Character.isISOControl(one) && one != '\n').count());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"my dir, true", "GRÖ, true", "/my dir/, true", "/größe, false", "7, false"})
+    void filterFindsAPrefixOrAPartOfAName(String filter, boolean isFound) throws InterruptedException {
+        ByteString key = ByteString.copyFromUtf8("/my dir/größe7");
+        DeletedGroup group = new DeletedGroup(1, Instant.EPOCH, 1, ByteString.copyFromUtf8("/my dir/"), "", key, key, DeletedGroup.Request.KEYS, "",
+                DeletedGroup.Values.BIN, "", false, DeletedGroup.Undone.NO, Optional.empty());
+        String text = DeletedCommand.report(new FixedRecovery(List.of(group)), filter, 20, View.DELETIONS).text();
+        assertEquals(isFound, text.contains("one key, größe7") && text.contains("'/my dir/'"), text);
     }
 
     private static Report report(DeletedGroup.Request request, String user) throws InterruptedException {

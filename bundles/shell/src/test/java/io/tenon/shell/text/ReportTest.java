@@ -75,7 +75,8 @@ class ReportTest {
 
     @Test
     void keysArePrintedAsOneWord() {
-        assertEquals("/a\\x20b\\\\\\x00\\xc3\\xa4", Cell.word(ByteString.copyFromUtf8("/a b\\\0ä")));
+        Cell odd = Cell.key(ByteString.copyFromUtf8("/a b\\\0ä"));
+        assertEquals(List.of("'/a b\\\\x00ä'", "/a b\\\\x00ä"), List.of(odd.text(), odd.json().getAsString()));
         Cell cell = Cell.key(ByteString.copyFromUtf8("k".repeat(100)));
         assertEquals("k".repeat(45) + "...", cell.text());
         assertEquals("k".repeat(100), cell.json().getAsString());

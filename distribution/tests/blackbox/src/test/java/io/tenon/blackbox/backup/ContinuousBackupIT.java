@@ -223,7 +223,7 @@ class ContinuousBackupIT {
                 learner.start();
                 assertContains("installed snapshot", learner.log());
                 assertEquals(0, BackupView.await(learner, 66).gaps());
-                assertContains("value\\x2030", learner.shell().run("history /key --backup --limit 100").ok());
+                assertContains("value 30", learner.shell().run("history /key --backup --limit 100").ok());
                 assertContains("has the hash of this member's", learner.shell().run("backup verify").ok());
                 leader.kill();
                 assertContains("Recovered revision 30 ", TenonUtil.run("backup", "restore", target(), "--revision=30", "-o", folder.resolve("s.db")).ok());

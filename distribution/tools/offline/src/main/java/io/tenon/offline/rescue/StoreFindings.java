@@ -1,5 +1,7 @@
 package io.tenon.offline.rescue;
 
+import com.google.protobuf.ByteString;
+import io.tenon.commands.KeyText;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.runtime.member.storage.SplitCommit;
 import io.tenon.spi.storage.Bucket;
@@ -149,13 +151,9 @@ final class StoreFindings {
                 && Arrays.compareUnsigned(key, gap.from) >= 0 && gap.to.filter(to -> Arrays.compareUnsigned(key, to) >= 0).isEmpty());
     }
 
-    /** A key as printable ASCII. */
+    /** A key as the shell shows it. */
     static String escaped(byte[] key) {
-        StringBuilder text = new StringBuilder();
-        for (byte one : key) {
-            text.append(one > ' ' && one < 127 && one != '\\' ? Character.toString(one) : String.format("\\x%02x", one & 0xff));
-        }
-        return text.toString();
+        return KeyText.of(ByteString.copyFrom(key));
     }
 
     /** How much of the files could be read. */
