@@ -9,9 +9,9 @@ import java.util.Optional;
 /**
  * The flags of the continuous backup.
  *
- * @param folder in the data directory, for what the member remembers and for temporary files
+ * @param memory in the data directory, for what the member remembers and for temporary files
  */
-record BackupFlags(BackupSettings settings, Optional<Path> keyFile, Path folder) {
+record BackupFlags(BackupSettings settings, Optional<Path> keyFile, FolderMemory memory) {
 
     /** Empty without {@code --tenon-backup-url}. */
     static Optional<BackupFlags> of(NodeConfig config) {
@@ -24,6 +24,6 @@ record BackupFlags(BackupSettings settings, Optional<Path> keyFile, Path folder)
         BackupSettings settings = new BackupSettings(BackupUrl.parse(url), config.isOn("tenon-backup-allow-plain"), config.duration("tenon-backup-delay"), keep,
                 config.duration("tenon-backup-base-every"), config.duration("tenon-backup-verify-every"), BackupSettings.Tuning.DEFAULT);
         return Optional.of(new BackupFlags(settings, Optional.of(config.text("tenon-backup-key-file")).filter(file -> !file.isEmpty()).map(Path::of),
-                config.dataDirectory().resolve("member/tenon/backup")));
+                FolderMemory.of(config)));
     }
 }

@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 final class ChangesExecutor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChangesExecutor.class);
     private static final String TIMELINE_MEMORY = "timeline";
+    private static final String PLACE_MEMORY = "place";
     private static final Duration ORIGIN_TIMEOUT = Duration.ofMinutes(1);
     private static final int MAX_SEEN = 5_000;
     /** The checksums of a listing's last files are read. Each one proves all earlier entries, but files of another cluster may lie between them. */
@@ -132,8 +133,21 @@ final class ChangesExecutor implements AutoCloseable {
     /** An unreadable text may cost a new timeline, and nothing else. */
     private Optional<Outcome.Remembered> remembered() throws IOException {
         List<String> lines = surroundings.memory().read(TIMELINE_MEMORY).orElse("").lines().toList();
-        return lines.size() != 2 ? Optional.empty()
-                : Timeline.Name.parse(lines.getFirst()).map(name -> new Outcome.Remembered(name, lines.getLast().equals(settings.url().toASCIIString())));
+        boolean mayBeCopy = hasMoved();
+        return lines.size() != 2 ? Optional.empty() : Timeline.Name.parse(lines.getFirst())
+                .map(name -> new Outcome.Remembered(name, lines.getLast().equals(settings.url().toASCIIString()), mayBeCopy));
+    }
+
+    /** Whether the member has joined its last timeline in another place. */
+    private boolean hasMoved() throws IOException {
+        Optional<String> joinedAt = surroundings.memory().read(PLACE_MEMORY);
+        return joinedAt.isPresent() && !joinedAt.get().equals(surroundings.memory().place());
+    }
+
+    private void remember(String name, String text) throws IOException {
+        if (!surroundings.memory().read(name).equals(Optional.of(text))) {
+            surroundings.memory().write(name, text);
+        }
     }
 
     private Evidence evidence(BackupFile file, OptionalInt fileChecksum) {
@@ -157,9 +171,9 @@ final class ChangesExecutor implements AutoCloseable {
     }
 
     private Outcome join(Timeline.Name timeline, BackupFile head) throws IOException {
-        if (!remembered().equals(Optional.of(new Outcome.Remembered(timeline, true)))) {
-            surroundings.memory().write(TIMELINE_MEMORY, timeline + "\n" + settings.url().toASCIIString() + "\n");
-        }
+        remember(TIMELINE_MEMORY, timeline + "\n" + settings.url().toASCIIString() + "\n");
+        // In this order, a crash never leaves a copy with its own place and the timeline of its original.
+        remember(PLACE_MEMORY, surroundings.memory().place());
         LOG.info("the continuous backup is connected timeline={} revision={}", timeline, head.revision());
         return new Outcome.Joined(timeline, head);
     }
@@ -173,7 +187,13 @@ final class ChangesExecutor implements AutoCloseable {
         if (!claim().acquire(store().open(name))) {
             return new Outcome.Contested(name);
         }
-        BackupFile start = writeMarker(writer(name, Timeline.Space.USUAL), BackupFile.Kind.START, "the timeline began again");
+        FileUpload upload = writer(name, Timeline.Space.USUAL);
+        if (hasMoved()) {
+            LOG.info("the member has other peer URLs, another token or a copied data directory, so it leaves the earlier timeline of the backup");
+            // The last entry may be one of the original too, for which its checksum would prove this timeline.
+            upload = new FileUpload(store().open(name), _ -> OptionalInt.empty());
+        }
+        BackupFile start = writeMarker(upload, BackupFile.Kind.START, "the timeline began again");
         store().announce(name);
         LOG.info("began a new timeline of the backup timeline={} revision={}", name, start.revision());
         return join(name, start);

@@ -2,7 +2,6 @@ package io.tenon.backup;
 
 import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.backup.ChangeFeed.Backlog;
-import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.backup.archive.Inventory;
 import io.tenon.backup.archive.Lineage;
@@ -12,7 +11,6 @@ import io.tenon.backup.rules.BackupMachine;
 import io.tenon.backup.rules.Lane;
 import io.tenon.spi.backup.BackupTargetProvider;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,25 +46,10 @@ final class ContinuousBackup implements AutoCloseable {
 
     ContinuousBackup(BackupFlags flags, BackupMember member, Supplier<List<BackupTargetProvider>> providers, Surroundings.Peers peers) {
         this.member = member;
-        folder = flags.folder();
+        folder = flags.memory().folder();
         connection = new TargetConnection(flags, providers);
         driver = new BackupDriver(flags.settings(), member, new Surroundings(new Surroundings.Clocks(System::currentTimeMillis, System::nanoTime),
-                connection::store, peers, new FolderMemory(folder), folder, lane -> lanes.get(lane).wakeUps.release()));
-    }
-
-    /** The folder is created only while the node runs, because a start examines the data directory. */
-    private record FolderMemory(Path folder) implements Surroundings.Memory {
-
-        @Override
-        public Optional<String> read(String name) throws IOException {
-            Path file = folder.resolve(name);
-            return Files.exists(file) ? Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1)) : Optional.empty();
-        }
-
-        @Override
-        public void write(String name, String text) throws IOException {
-            DurableFiles.replace(Files.createDirectories(folder).resolve(name), text.getBytes(StandardCharsets.ISO_8859_1));
-        }
+                connection::store, peers, flags.memory(), folder, lane -> lanes.get(lane).wakeUps.release()));
     }
 
     /** Returns the time until it is repeated. */

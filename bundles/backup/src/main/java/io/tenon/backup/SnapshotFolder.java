@@ -14,6 +14,7 @@ import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -27,32 +28,44 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The snapshots of one member in a folder, which other members and other files may share: {@code NAME-20260102T030405Z.db}, each etcd's database with its
- * SHA-256 behind it. A file has that name only when it is durable and was read back. Used by one thread.
+ * SHA-256 behind it. A file has that name only when it is durable and was read back.
+ *
+ * <p>Members of two clusters may have the same name, and with default flags also the same ids. So a member records the files that it saves, and neither lists nor
+ * removes any other. One thread saves and removes; any thread may list.
  */
 final class SnapshotFolder {
     /** The disk may be the member's own, which needs space for its log, and twice its state for a snapshot from the leader. */
     private static final long SPARE_BYTES = 256L << 20;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
     private static final String ENDING = ".db";
+    private static final String PART = ".part";
+    private static final String MEMORY_NAME = "snapshots";
     private static final int PIECE_BYTES = 256 << 10;
     /** The log's syncs wait for all that is unwritten on some file systems, so this much at most is. */
     private static final long SYNC_BYTES = 8L << 20;
 
     private final Path folder;
     private final String prefix;
+    private final Optional<Surroundings.Memory> memory;
     private final BooleanSupplier cancelled;
 
     /** A complete snapshot, with the time at which it was begun. */
     record Saved(Path file, Instant time) {
     }
 
-    /** @param cancelled once it is true, {@link #save} fails soon */
-    SnapshotFolder(Path folder, String memberName, BooleanSupplier cancelled) {
+    /**
+     * @param memory    keeps the record; empty for a folder in the data directory, which no other member uses
+     * @param cancelled once it is true, {@link #save} fails soon
+     */
+    SnapshotFolder(Path folder, String memberName, Optional<Surroundings.Memory> memory, BooleanSupplier cancelled) {
         this.folder = folder;
+        this.memory = memory;
         this.prefix = URLEncoder.encode(memberName, StandardCharsets.UTF_8) + "-";
         this.cancelled = cancelled;
     }
@@ -63,56 +76,98 @@ final class SnapshotFolder {
 
     /** This member's snapshots, the newest first. */
     List<Saved> list() throws IOException {
-        if (Files.notExists(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.flatMap(file -> saved(file).stream()).sorted(Comparator.comparing(Saved::time).reversed()).toList();
-        } catch (UncheckedIOException unreadable) {
-            throw unreadable.getCause();
-        }
+        return own(ENDING).stream().flatMap(name -> saved(name).stream()).sorted(Comparator.comparing(Saved::time).reversed()).toList();
     }
 
-    private Optional<Saved> saved(Path file) {
-        String name = file.getFileName().toString();
-        if (!name.startsWith(prefix) || !name.endsWith(ENDING)) {
-            return Optional.empty();
-        }
+    private Optional<Saved> saved(String name) {
         try {
-            return Optional.of(new Saved(file, TIME.parse(name.substring(prefix.length(), name.length() - ENDING.length()), Instant::from)));
+            return Optional.of(new Saved(folder.resolve(name), TIME.parse(name.substring(prefix.length(), name.length() - ENDING.length()), Instant::from)));
         } catch (DateTimeParseException ofAnotherMember) {
             return Optional.empty();
         }
     }
 
-    /** Writes and verifies a snapshot; durable on return. After an error no file of it is left. */
+    /** Writes and verifies a snapshot; durable on return. After an error no file of it is left. It gets a later second if another member has this one. */
     Saved save(DatabaseSnapshot snapshot, Instant time) throws IOException {
         Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        // One name for all attempts, so that a crash leaves one such file at most.
-        Path part = folder.resolve(prefix + "next" + ENDING + ".part");
-        Files.deleteIfExists(part);
+        for (String left : own(ENDING + PART)) {
+            Files.deleteIfExists(folder.resolve(left));
+        }
         long sizeBytes = snapshot.sizeBytes();
         long freeBytes = DiskSpace.of(folder).usableBytes();
         long spareBytes = SPARE_BYTES + 2 * sizeBytes;
         if (freeBytes - spareBytes < sizeBytes) {
             throw new IOException(folder + " has " + freeBytes + " bytes free; the snapshot needs " + sizeBytes + " and leaves " + spareBytes + " free");
         }
+        List<String> earlier = own(ENDING);
+        Saved saved = claim(time, earlier);
+        Path part = partOf(saved.file);
         try {
+            record(Stream.concat(earlier.stream(), Stream.of(saved.file, part).map(file -> file.getFileName().toString())));
             write(snapshot, part);
             // The storage engine need not keep its old state while the file is read.
             snapshot.close();
             verify(part, sizeBytes);
-            Path file = folder.resolve(prefix + TIME.format(time) + ENDING);
-            DurableFiles.rename(part, file);
-            return new Saved(file, time);
-        } finally {
+            DurableFiles.rename(part, saved.file);
+            return saved;
+        } catch (IOException | RuntimeException failure) {
             Files.deleteIfExists(part);
+            // Another member may take the name now.
+            record(earlier.stream());
+            throw failure;
+        }
+    }
+
+    /** Creates the empty part of the first name that no other member has taken. */
+    private Saved claim(Instant earliest, List<String> own) throws IOException {
+        for (Instant time = earliest; ; time = time.plusSeconds(1)) {
+            requireWanted();
+            Path file = folder.resolve(prefix + TIME.format(time) + ENDING);
+            try {
+                Files.createFile(partOf(file), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            } catch (FileAlreadyExistsException claimed) {
+                continue;
+            }
+            if (!Files.exists(file) || own.contains(file.getFileName().toString())) {
+                return new Saved(file, time);
+            }
+            Files.delete(partOf(file));
+        }
+    }
+
+    private static Path partOf(Path file) {
+        return file.resolveSibling(file.getFileName() + PART);
+    }
+
+    /** The names of this member's files that have an ending. */
+    private List<String> own(String ending) throws IOException {
+        if (Files.notExists(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> file.getFileName().toString()).filter(name -> name.startsWith(prefix) && name.endsWith(ending)).filter(recorded()).toList();
+        } catch (UncheckedIOException unreadable) {
+            throw unreadable.getCause();
+        }
+    }
+
+    /** The record on a copied disk names the files of the original. */
+    private Predicate<String> recorded() throws IOException {
+        if (memory.isEmpty()) {
+            return _ -> true;
+        }
+        List<String> lines = memory.get().read(MEMORY_NAME).orElse("").lines().toList();
+        return lines.isEmpty() || !lines.getFirst().equals(memory.get().place()) ? _ -> false : Set.copyOf(lines)::contains;
+    }
+
+    private void record(Stream<String> names) throws IOException {
+        if (memory.isPresent()) {
+            memory.get().write(MEMORY_NAME, names.distinct().collect(Collectors.joining("\n", memory.get().place() + "\n", "\n")));
         }
     }
 
     private void write(DatabaseSnapshot snapshot, Path part) throws IOException {
-        try (FileChannel file = FileChannel.open(part, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+        try (FileChannel file = FileChannel.open(part, StandardOpenOption.WRITE)) {
             var buffered = new BufferedOutputStream(new SyncedFile(file), PIECE_BYTES);
             SnapshotTrailer.write(snapshot::writeTo, buffered);
             buffered.flush();

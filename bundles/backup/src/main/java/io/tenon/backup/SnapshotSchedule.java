@@ -69,7 +69,9 @@ public final class SnapshotSchedule implements MetricSource {
         hasMetrics = interval.isPositive() || config.text("tenon-backup-url").isEmpty();
         keptCount = config.number("tenon-snapshot-keep");
         String named = config.text("tenon-snapshot-dir");
-        folder = new SnapshotFolder(named.isEmpty() ? config.dataDirectory().resolve("snapshots") : Path.of(named), config.name(), this::isStopped);
+        Path path = named.isEmpty() ? config.dataDirectory().resolve("snapshots") : Path.of(named);
+        boolean isPrivate = path.toAbsolutePath().normalize().startsWith(config.dataDirectory().toAbsolutePath().normalize());
+        folder = new SnapshotFolder(path, config.name(), isPrivate ? Optional.empty() : Optional.of(FolderMemory.of(config)), this::isStopped);
     }
 
     @Activate
@@ -185,7 +187,7 @@ public final class SnapshotSchedule implements MetricSource {
             problem = Optional.empty();
             LOG.atInfo().addKeyValue("path", saved.file().toString()).addKeyValue("bytes", Files.size(saved.file()))
                     .addKeyValue("took-ms", Duration.between(time, Instant.now()).toMillis()).log("saved and verified a scheduled snapshot");
-            removeOldest(time);
+            removeOldest(saved.time());
             return saved.file();
         } catch (IOException | RuntimeException failure) {
             fail(failure);

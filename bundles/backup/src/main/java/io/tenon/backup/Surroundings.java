@@ -51,5 +51,10 @@ public record Surroundings(Clocks clocks, StoreSource store, Peers peers, Memory
 
         /** Durable on return. */
         void write(String name, String text) throws IOException;
+
+        /** One line that stays the same over restarts, and differs for a member that was moved or runs on a copy of the disk. Empty if it is unknown. */
+        default String place() throws IOException {
+            return "";
+        }
     }
 }

@@ -49,7 +49,7 @@ class ContinuousBackupTest {
         target = new WatchedTarget(folder.resolve("target"));
         store = new BackupStore(() -> target, Optional.empty());
         flags = new BackupFlags(new BackupSettings(target.url(), false, Duration.ofSeconds(2), BackupSettings.Keep.of(Duration.ofHours(1)), Duration.ofHours(1),
-                Duration.ZERO, BackupSettings.Tuning.DEFAULT), Optional.empty(), folder.resolve("member"));
+                Duration.ZERO, BackupSettings.Tuning.DEFAULT), Optional.empty(), new FolderMemory(folder.resolve("member"), "flags"));
     }
 
     @AfterEach

@@ -29,6 +29,8 @@ class SnapshotFolderTest {
 
     @TempDir
     private Path path;
+    @TempDir
+    private Path disks;
 
     /** A snapshot that announces a size and writes these bytes. */
     private record FakeSnapshot(long sizeBytes, byte[] bytes) implements DatabaseSnapshot {
@@ -59,7 +61,12 @@ class SnapshotFolderTest {
     }
 
     private SnapshotFolder folder(String member) {
-        return new SnapshotFolder(path, member, () -> false);
+        return new SnapshotFolder(path, member, Optional.empty(), () -> false);
+    }
+
+    /** A member with the default name and flags, which shares the folder. */
+    private SnapshotFolder sharedBy(String disk) {
+        return new SnapshotFolder(path, "default", Optional.of(new FolderMemory(disks.resolve(disk), "flags")), () -> false);
     }
 
     private List<String> names() throws IOException {
@@ -86,6 +93,31 @@ class SnapshotFolderTest {
         folder.save(database(), NOON.plusSeconds(1));
         folder.keep(2, folder.save(database(), NOON.plusSeconds(2)).time());
         assertEquals(List.of("m-2-20260102T120000Z.db", "m-20260102T120001Z.db", "m-20260102T120002Z.db", "m-manual.db"), names());
+    }
+
+    @Test
+    void clustersWithOneNameKeepEachOthersFiles() throws IOException {
+        Path first = sharedBy("one").save(database(), NOON).file();
+        sharedBy("other").save(database(), NOON);
+        sharedBy("other").keep(1, sharedBy("other").save(database(), NOON.plusSeconds(5)).time());
+        assertEquals(List.of("default-20260102T120000Z.db", "default-20260102T120005Z.db"), names());
+        assertEquals(List.of(new SnapshotFolder.Saved(first, NOON)), sharedBy("one").list());
+    }
+
+    @Test
+    void copiedDiskKeepsTheFilesOfItsOriginal() throws IOException {
+        sharedBy("one").save(database(), NOON);
+        Files.copy(disks.resolve("one/snapshots"), Files.createDirectory(disks.resolve("copy")).resolve("snapshots"));
+        sharedBy("copy").keep(1, sharedBy("copy").save(database(), NOON.plusSeconds(5)).time());
+        assertEquals(List.of("default-20260102T120000Z.db", "default-20260102T120005Z.db"), names());
+    }
+
+    @Test
+    void onlyItsOwnUnfinishedFileIsRemoved() throws IOException {
+        Files.createFile(path.resolve("default-20260102T120005Z.db.part"));
+        Files.move(sharedBy("one").save(database(), NOON).file(), path.resolve("default-20260102T120000Z.db.part"));
+        sharedBy("one").save(database(), NOON.plusSeconds(5));
+        assertEquals(List.of("default-20260102T120005Z.db.part", "default-20260102T120006Z.db"), names());
     }
 
     @Test
@@ -121,7 +153,7 @@ class SnapshotFolderTest {
 
     @Test
     void cancelledSnapshotLeavesNoFile() throws IOException {
-        assertThrows(IOException.class, () -> new SnapshotFolder(path, "m", () -> true).save(database(), NOON));
+        assertThrows(IOException.class, () -> new SnapshotFolder(path, "m", Optional.empty(), () -> true).save(database(), NOON));
         assertEquals(List.of(), names());
     }
 

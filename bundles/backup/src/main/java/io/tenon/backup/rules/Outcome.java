@@ -33,8 +33,12 @@ public sealed interface Outcome {
     record Examined(String keyId, List<Timeline.Name> all, Optional<Remembered> remembered, List<Candidate> candidates) implements Outcome {
     }
 
-    /** The timeline that the member has used last, perhaps under another URL. */
-    record Remembered(Timeline.Name timeline, boolean isInThisTarget) {
+    /**
+     * The timeline that the member has used last, perhaps under another URL.
+     *
+     * @param mayBeCopy the disk was in another place then, where the original may still run
+     */
+    record Remembered(Timeline.Name timeline, boolean isInThisTarget, boolean mayBeCopy) {
     }
 
     /** A timeline and its last changes. */

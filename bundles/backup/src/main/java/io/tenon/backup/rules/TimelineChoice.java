@@ -36,9 +36,10 @@ public record TimelineChoice(BackupSettings settings, long clusterId, Outcome.Ex
         return inThisTarget(found.remembered()).equals(Optional.of(candidate.timeline()));
     }
 
-    /** The member has caught up after the listing, so a later head is not of its cluster. */
+    /** The member has caught up after the listing, so a later head is not of its cluster. A copy leaves the timeline to its original. */
     private boolean isForeign(Candidate candidate) {
-        return candidate.match() == Match.DIFFERENT || candidate.match() == Match.LATER || left.equals(Optional.of(candidate.timeline()));
+        return candidate.match() == Match.DIFFERENT || candidate.match() == Match.LATER || left.equals(Optional.of(candidate.timeline()))
+                || found.remembered().filter(Remembered::mayBeCopy).map(Remembered::timeline).equals(Optional.of(candidate.timeline()));
     }
 
     /** @param isUsedByPeer whether another member of this cluster says that it is on a timeline */
@@ -55,9 +56,12 @@ public record TimelineChoice(BackupSettings settings, long clusterId, Outcome.Ex
                 .orElseGet(() -> new Action.Begin(nextName()));
     }
 
-    /** No timeline is taken that is older than the remembered one, or than one that may be this cluster's. */
+    /**
+     * No timeline is taken that is older than the remembered one, or than one that may be this cluster's. A copy has the log of its original, so only the word
+     * of a peer counts for it ({@code copied-disk.txt}).
+     */
     private Optional<Candidate> continued(Predicate<Timeline.Name> isUsedByPeer) {
-        boolean mayBeOlder = true;
+        boolean mayBeOlder = found.remembered().filter(Remembered::mayBeCopy).isEmpty();
         for (Candidate candidate : found.candidates()) {
             if (isRemembered(candidate)) {
                 return Optional.of(candidate).filter(_ -> !isForeign(candidate));

@@ -49,6 +49,7 @@ final class ScenarioWorld {
     private final Map<String, ScenarioLog> logs = new HashMap<>();
     private final Map<String, Process> processes = new TreeMap<>();
     private final Map<String, Map<String, String>> disks = new HashMap<>();
+    private final Map<String, String> places = new HashMap<>();
     private final Map<String, Long> clockErrors = new HashMap<>();
     private final List<String> output = new ArrayList<>();
     /** A failure is shown once in each command. */
@@ -142,8 +143,11 @@ final class ScenarioWorld {
     }
 
     private void copyCluster(String from, String to) {
-        logs.put(to.substring(0, 1), log(from).copy(to));
+        logs.putIfAbsent(to.substring(0, 1), log(from).copy(to));
         disks.put(to, new HashMap<>(disks.get(from)));
+        if (command.words.contains("elsewhere")) {
+            places.put(to, "elsewhere");
+        }
     }
 
     private void overtake(Process paused, Process overtaken) {
@@ -206,14 +210,15 @@ final class ScenarioWorld {
         Surroundings.Peers peers = (question, answers) -> processes.entrySet().stream().filter(other -> !isSilent && !other.getKey().endsWith(name.substring(1)))
                 .forEach(other -> other.getValue().driver.answer(question).ifPresent(answers));
         BackupDriver driver = new BackupDriver(settings, member, new Surroundings(clocks, () -> store, peers,
-                new Disk(disks.computeIfAbsent(name, _ -> new HashMap<>())), folder, lane -> processes.get(name).nextStepMillis.put(lane, nowMillis)));
+                new Disk(disks.computeIfAbsent(name, _ -> new HashMap<>()), places.getOrDefault(name, "here")), folder,
+                lane -> processes.get(name).nextStepMillis.put(lane, nowMillis)));
         driver.trace((action, outcome) -> (command.words.contains("details") ? Transcript.detail(action, outcome) : Transcript.event(action, outcome))
                 .filter(text -> !command.words.contains("quiet") && (!text.contains(" fails: ") || !shownFailures.contains(name + text) && shownFailures.add(name + text)))
                 .ifPresent(text -> output.add(String.format(Locale.ROOT, "%7.1f %s %s", nowMillis / 1e3, name, text))));
         processes.put(name, new Process(member, driver, store));
     }
 
-    private record Disk(Map<String, String> texts) implements Surroundings.Memory {
+    private record Disk(Map<String, String> texts, String place) implements Surroundings.Memory {
 
         @Override
         public Optional<String> read(String name) {

@@ -170,9 +170,8 @@ class RestoreSourcesIT {
 
     @Test
     void earlierHistoryIsNeverExactAndAHungFolderIsUnknown() throws Exception {
-        Path snapshots = folder.resolve("snapshots");
-        try (TenonServer server = TenonServer.start(folder.resolve("node"), "--tenon-recycle-bin-age=0s", "--tenon-snapshot-every=1h",
-                "--tenon-snapshot-dir=" + snapshots)) {
+        Path snapshots = folder.resolve("node/snapshots");
+        try (TenonServer server = TenonServer.start(folder.resolve("node"), "--tenon-recycle-bin-age=0s", "--tenon-snapshot-every=1h")) {
             awaitTools(server);
             Path older;
             Path exact;
@@ -189,7 +188,7 @@ class RestoreSourcesIT {
             Files.move(folder.resolve("aside"), exact);
 
             server.stop();
-            FileTree.remove(server.dataDirectory());
+            FileTree.remove(server.dataDirectory().resolve("member"));
             awaitSeconds(1);
             server.start();
             awaitTools(server);
