@@ -291,7 +291,8 @@ public final class FlagTable {
 
     private static void tenon() {
         served(Group.TENON, "tenon-compat", TEXT, "3.5", "etcd version to follow: 3.5 to 3.8 (default: that of the data directory and the cluster)");
-        served(Group.TENON, "tenon-storage-engine", TEXT, "mvstore", "storage engine of a new data directory; an existing one keeps its engine");
+        served(Group.TENON, "tenon-storage-engine", TEXT, "mvstore",
+                "storage engine of a new data directory; an existing one keeps its engine, and one of etcd gets bolt unless this flag is given");
         served(Group.TENON, "profile", TEXT, "full", "which bundles to run: a section of conf/profiles.conf");
         served(Group.TENON, "tenon-bundles", COMMA_LIST, "", "comma-separated changes of the profile: name or @group adds bundles, -name leaves one out");
         served(Group.TENON, "tenon-require-auth", BOOL, "false", "end the start if authentication is off; ETCD_ROOT_PASSWORD turns this on");

@@ -13,6 +13,7 @@ import io.tenon.api.config.Secrets;
 import io.tenon.cli.compat.CompatChoice;
 import io.tenon.cli.compat.CompatChoice.CompatException;
 import io.tenon.cli.compat.StoredVersions.VersionSource;
+import io.tenon.cli.compat.TakeoverEngine;
 import io.tenon.cli.file.ConfigFile;
 import io.tenon.cli.file.ConfigFileException;
 import io.tenon.cli.file.IgnoredSetting;
@@ -86,7 +87,7 @@ public sealed interface StartupAction {
 
     String ADVERTISED = "advertise-client-urls";
 
-    /** Decides without changing a file; reads only the configuration file, the versions of the data, and the name of the host. */
+    /** Decides without changing a file; reads only the configuration file, a few rows of the data, and the name of the host. */
     static StartupAction of(List<String> arguments, Map<String, String> environment, BuildInfo build, VersionSource data) {
         StartupAction asked = ofFlags(arguments, environment, build, data);
         return asked instanceof Start start ? Architecture.ofMachine().admit(start, environment) : asked;
@@ -222,6 +223,7 @@ public sealed interface StartupAction {
             var asGiven = new GivenFlags(flags, compat);
             asGiven.notices().forEach(notice -> notices.add(line(notice)));
             asGiven.check();
+            TakeoverEngine.complete(flags, Flags.parse(flags).dataDirectory());
             return new Start(Flags.parse(flags), notices, new CompatFlag(given, environment).setting());
         } catch (BadFlagException e) {
             return e.reason() == Reason.REFUSED ? new Refuse(notices, LogLine.unverified(e.getMessage())) : misuse(e.getMessage());

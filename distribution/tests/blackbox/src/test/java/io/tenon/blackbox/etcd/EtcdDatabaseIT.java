@@ -116,7 +116,7 @@ class EtcdDatabaseIT {
             assertEquals(!EtcdVersion.tested().atLeast(EtcdVersion.V3_8), files.anyMatch(file -> file.toString().endsWith(".snap")), "files of snapshots");
         }
         try (NotifySocket manager = new NotifySocket(folder.resolve("notify").toString());
-                TenonServer tenon = TenonServer.startWith(Map.of("NOTIFY_SOCKET", manager.name()), data)) {
+                TenonServer tenon = TenonServer.startWith(Map.of("NOTIFY_SOCKET", manager.name()), data, "--tenon-storage-engine=mvstore")) {
             assertEquals("EXTEND_TIMEOUT_USEC=300000000", manager.await(Duration.ofMinutes(1)));
             assertEquals("READY=1", manager.await(Duration.ofMinutes(1)));
             assertEquals(before, Hash.of(tenon.endpoint(), 0));
@@ -135,8 +135,9 @@ class EtcdDatabaseIT {
         }
     }
 
+    /** A job that has copied the database of etcd goes on saving the keys. */
     @Test
-    void directoryOfKilledEtcdIsServedAfterLogReplay() {
+    void directoryOfKilledEtcdIsServedAfterLogReplay() throws IOException {
         Path data = folder.resolve("data");
         Hash before;
         try (EtcdServer go = EtcdServer.start(data, "--backend-batch-interval=1h")) {
@@ -150,7 +151,10 @@ class EtcdDatabaseIT {
         try (TenonServer tenon = TenonServer.start(data)) {
             assertEquals("behind19\nonly in the log", Etcdctl.ok(tenon.endpoint(), "get", "behind19"));
             assertEquals(before.hash(), Hash.of(tenon.endpoint(), before.revision()).hash());
+            tenon.stop();
         }
+        Path copy = Files.copy(EtcdServer.database(data), folder.resolve("copy.db"));
+        assertEquals(TenonUtil.ok("hashkv", data), TenonUtil.ok("hashkv", copy));
     }
 
     @Test
@@ -197,6 +201,7 @@ class EtcdDatabaseIT {
         try (TenonServer tenon = TenonServer.start(data, "--wal-dir=" + folder.resolve("wal"), "--initial-cluster-token=guide")) {
             assertEquals("a\nb", Etcdctl.ok(tenon.endpoint(), "get", "a"));
             assertEquals("OK", Etcdctl.ok(tenon.endpoint(), "put", "a", "c"));
+            assertTrue(DatabasePlaceholder.isAt(EtcdServer.database(data)), "a restored directory gets the default engine");
         }
     }
 
