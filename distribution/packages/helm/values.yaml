@@ -71,9 +71,9 @@ restore:
   # A backup URL or a snapshot file from which a new cluster gets its data. It has no effect on a cluster that exists.
   # The variables of backup.credentialsSecret and the key of backup.keySecret apply to it.
   from: ""
-  # The point in time of the backup; empty for its end.
+  # The point in time of the backup; empty for its end. The pods refuse a state from which a recovered cluster has gone on in backup.url.
   time: ""
-  # More options of "tenon util recover", such as --timeline=NAME.
+  # More options of "tenon util recover", such as --timeline=NAME. --discard-timeline=NAME gives up the data of that recovered cluster.
   options: []
   # A volume in which "from" is a path, such as {persistentVolumeClaim: {claimName: snapshots}}. All pods mount it, so several nodes must be able to.
   volume: {}

@@ -29,7 +29,7 @@ final class BackupLookup implements Supplier<Finding> {
 
     /**
      * The flags, and not the presence of the service, say whether there is a backup: its bundle may start later than this one. A cluster that is founded from
-     * saved data is not empty, so the target does not forbid it.
+     * saved data is not empty, so the target does not forbid it; {@code tenon util recover} compares those data with the target.
      */
     BackupLookup(Map<String, String> flags, Supplier<Optional<BackedUpClusters>> service, Executor thread, LongSupplier clock) {
         url = flags.getOrDefault("tenon-found-from", "").isEmpty() ? flags.getOrDefault("tenon-backup-url", "") : "";

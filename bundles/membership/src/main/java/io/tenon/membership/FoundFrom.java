@@ -22,7 +22,8 @@ record FoundFrom(String source, List<String> options) {
     private static final String OPTIONS_FLAG = "tenon-found-options";
     private static final String KEY_FILE = "--key-file=";
     /** The options that concern the source. The member decides what is written. */
-    private static final List<String> WITH_VALUE = List.of("--at=", "--revision=", "--timeline=", "--from=", KEY_FILE, "--bump-revision=", "--temp-dir=");
+    private static final List<String> WITH_VALUE = List.of("--at=", "--revision=", "--timeline=", "--from=", KEY_FILE, "--bump-revision=", "--temp-dir=",
+            "--discard-timeline=");
     private static final String SKIP_UNREADABLE = "--skip-unreadable";
 
     /**
@@ -53,6 +54,11 @@ record FoundFrom(String source, List<String> options) {
         String backupKey = config.flags().getOrDefault("tenon-backup-key-file", "");
         if (!backupKey.isEmpty() && options.stream().noneMatch(option -> option.startsWith(KEY_FILE))) {
             options.add(KEY_FILE + backupKey);
+        }
+        String backup = config.flags().getOrDefault("tenon-backup-url", "");
+        if (!backup.isEmpty()) {
+            // The command refuses a state from which an earlier founding has gone on.
+            options.add("--own-backup=" + backup);
         }
         return Optional.of(new FoundFrom(source, List.copyOf(options)));
     }

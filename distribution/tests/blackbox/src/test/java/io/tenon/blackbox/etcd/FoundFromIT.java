@@ -24,6 +24,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -141,8 +144,9 @@ class FoundFromIT {
 
         Files.writeString(password, "new");
         Path interrupted = Files.createDirectories(lost.dataDirectory().resolve("found-from/earlier/restore.unfinished"));
-        TenonServer member = launch(urls, 0, Stream.concat(flags.stream(), Stream.of("--tenon-found-from=" + backup, "--tenon-found-options=--revision=2"))
-                .toArray(String[]::new));
+        Function<String, TenonServer> found = options -> launch(urls, 0,
+                Stream.concat(flags.stream(), Stream.of("--tenon-found-from=" + backup, "--tenon-found-options=" + options)).toArray(String[]::new));
+        TenonServer member = found.apply("--revision=2");
         member.awaitPrinted("finds the file " + founded);
         assertFalse(Files.exists(interrupted) || member.log().contains(RECOVERS));
         Files.delete(founded);
@@ -151,6 +155,19 @@ class FoundFromIT {
         assertEquals("wanted", value(member, "--user=root:old"));
         awaitRecoverable(member, "100000000");
         Await.until("a timeline of the new cluster", () -> backupList(backup, key).contains(" revision 100000000") && Files.exists(founded));
+
+        // The options are still set at the next loss.
+        member.kill();
+        FileTree.remove(member.dataDirectory());
+        Files.delete(founded);
+        TenonServer again = found.apply("--revision=2");
+        again.awaitPrinted("the recovery from " + backup + " has failed");
+        Matcher advice = Pattern.compile("--discard-timeline=[\\w-]+").matcher(again.log());
+        assertTrue(advice.find(), again::log);
+        again.kill();
+        TenonServer discarding = found.apply("--revision=2," + advice.group());
+        discarding.awaitReady();
+        assertEquals("wanted", value(discarding, "--user=root:old"));
     }
 
     /** The source is a bucket that never answers. A command that lived on would give up that request, and send it again. */

@@ -81,6 +81,9 @@ public final class RecoverCommand implements Callable<Integer> {
     @Option(names = "--end-with-input", hidden = true)
     private boolean endsWithInput;
 
+    @Mixin
+    private LaterTimelines laterTimelines;
+
     private Optional<CommandCall> bundles = Optional.empty();
 
     /** Lets the command read continuous backups, for which it needs a bundle. */
@@ -136,6 +139,7 @@ public final class RecoverCommand implements Callable<Integer> {
             try (Workspace workspace = new Workspace(temp.orElse(beside), command.commandLine().getErr())) {
                 List<Source> sources = survey.read(workspace);
                 Chosen chosen = choose(sources, workspace, report);
+                laterTimelines.requireNone(chosen.source(), bundles);
                 long raised = RaisedState.revisionAfter(chosen.source(), sources, bump);
                 report.chosen(chosen, raised);
                 Plan plan = target.plan(chosen.source().usable().contents().members());
