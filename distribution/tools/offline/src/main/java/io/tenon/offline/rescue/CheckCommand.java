@@ -10,7 +10,6 @@ import io.tenon.offline.store.MemberStore;
 import io.tenon.offline.store.OfflineLog;
 import io.tenon.runtime.member.proposal.RequestCodec;
 import io.tenon.spi.command.CommandException;
-import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
 import java.io.IOException;
@@ -29,7 +28,6 @@ public final class CheckCommand extends CommandGroup {
     static final class V2Store implements Callable<Integer> {
         /** Below it are the keys of clients. */
         private static final String KEYS = "/1";
-        private static final long MOST_BYTES_AT_ONCE = 4L << 20;
 
         @Spec
         private CommandSpec command;
@@ -52,7 +50,7 @@ public final class CheckCommand extends CommandGroup {
             return MemberStore.read(folder, V2Store::isInRows);
         }
 
-        private static boolean isInRows(MemberStore store) {
+        private static boolean isInRows(MemberStore store) throws IOException {
             boolean[] found = {false};
             try (EngineView view = store.session().view()) {
                 byte[] first = (KEYS + "/").getBytes(StandardCharsets.US_ASCII);
@@ -62,6 +60,7 @@ public final class CheckCommand extends CommandGroup {
                     return false;
                 });
             }
+            store.forEachUnapplied(entry -> found[0] |= writesKey(entry));
             return found[0];
         }
 
@@ -69,7 +68,9 @@ public final class CheckCommand extends CommandGroup {
         private static boolean isInLog(MemberFolder folder) throws IOException {
             try (OfflineLog log = OfflineLog.open(folder.log())) {
                 var snapshot = log.inspected().recovery().snapshot();
-                return isIn(snapshot) || isInEntries(log.inspected(), snapshot.index() + 1);
+                boolean[] found = {isIn(snapshot)};
+                log.forEachAfter(snapshot.index(), entry -> found[0] |= writesKey(entry));
+                return found[0];
             }
         }
 
@@ -88,19 +89,7 @@ public final class CheckCommand extends CommandGroup {
             return keys.flatMap(directory -> directory.object("Children")).filter(children -> !children.names().isEmpty()).isPresent();
         }
 
-        private static boolean isInEntries(InspectedLog log, long first) throws IOException {
-            long next = first;
-            while (next <= log.recovery().lastIndex()) {
-                var entries = log.read(next, log.recovery().lastIndex() + 1, MOST_BYTES_AT_ONCE);
-                if (entries.stream().anyMatch(V2Store::writesKey)) {
-                    return true;
-                }
-                next += entries.size();
-            }
-            return false;
-        }
-
-        private static boolean writesKey(Entry entry) {
+        static boolean writesKey(Entry entry) {
             return entry.type() == EntryType.NORMAL && !entry.data().isEmpty() && isKey(RequestCodec.parse(entry.data()).getV2().getPath());
         }
     }

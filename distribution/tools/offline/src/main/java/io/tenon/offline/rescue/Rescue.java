@@ -2,17 +2,15 @@ package io.tenon.offline.rescue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.Entry;
-import io.tenon.api.consensus.EntryType;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.rescue.DamagedStores.Choice;
+import io.tenon.offline.snapshot.LogReplay;
 import io.tenon.offline.snapshot.Restoration;
 import io.tenon.offline.store.LogTail;
 import io.tenon.offline.store.MemberFolder;
-import io.tenon.runtime.member.proposal.RequestCodec;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.wal.DamagedLog;
-import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -158,24 +156,9 @@ final class Rescue {
                 database, database.resolveSibling("replay"), progress);
     }
 
-    /** Leaves out the entries about the members of the old cluster. */
     private void add(Entry entry, LogTail tail) throws IOException {
-        if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {
-            return;
-        }
-        InternalRaftRequest request = RequestCodec.parse(entry.data());
-        switch (RequestCodec.kindOf(request).orElseThrow(() -> new IOException("entry " + entry.index() + " is of a later version of etcd"))) {
-            case V2 -> {
-                hasV2Writes |= CheckCommand.V2Store.isKey(request.getV2().getPath());
-                if (request.getV2().getPath().equals("/0/version")) {
-                    tail.add(entry.data());
-                }
-            }
-            case CLUSTER_MEMBER_ATTR_SET, DOWNGRADE_INFO_SET -> { }
-            // The cluster's version decides the effect of later entries.
-            case CLUSTER_VERSION_SET, RANGE, PUT, DELETE_RANGE, TXN, COMPACTION, LEASE_GRANT, LEASE_REVOKE, LEASE_CHECKPOINT, ALARM, AUTH ->
-                    tail.add(entry.data());
-        }
+        hasV2Writes |= CheckCommand.V2Store.writesKey(entry);
+        LogReplay.add(entry, tail);
     }
 
     private LostKeys findLostKeys(Choice base, DamagedLog log, Path database) throws IOException {

@@ -1,8 +1,6 @@
 package io.tenon.offline.rescue;
 
 import io.tenon.api.cluster.ClusterMember;
-import io.tenon.api.cluster.MemberIds;
-import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.disk.DurableFiles;
@@ -10,17 +8,12 @@ import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.commands.OutputFile;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.rescue.DamagedStores.Choice;
-import io.tenon.offline.store.Engines;
+import io.tenon.offline.snapshot.LogReplay;
+import io.tenon.offline.snapshot.LoggedMembers;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.PrivateFiles;
-import io.tenon.offline.store.RowChanges;
-import io.tenon.spi.storage.Bucket;
-import io.tenon.spi.storage.EngineSession;
-import io.tenon.spi.storage.EngineView;
-import io.tenon.storage.bolt.BoltEngine;
 import io.tenon.wal.DamagedLog;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,7 +59,7 @@ public record RescuedMember(Optional<State> state, long lastKnownIndex, List<Str
             Path database = scratch.resolve("db");
             RescuedMember rescued = new Rescue(damaged, snapshots, progress).writeOwnStateTo(database, scratch.resolve("stores"));
             if (rescued.state.isPresent()) {
-                putPlaceAndMembers(rescued.state.get(), database);
+                LogReplay.putPlaceAndMembers(rescued.state.get().place, rescued.state.get().members, database);
                 try (OutputFile file = OutputFile.at(snapshot)) {
                     SnapshotTrailer.write(stream -> Files.copy(database, stream), file.stream());
                     file.finish();
@@ -75,24 +68,6 @@ public record RescuedMember(Optional<State> state, long lastKnownIndex, List<Str
             return rescued;
         } finally {
             DurableFiles.deleteTree(scratch);
-        }
-    }
-
-    /** The entries were applied in a temporary cluster, whose place and members the database has. */
-    private static void putPlaceAndMembers(State state, Path database) throws IOException {
-        try (EngineSession session = new BoltEngine().openInUse(database.resolveSibling("companions"), database, Engines.OPTIONS)) {
-            RowChanges changes = new RowChanges();
-            try (EngineView view = session.view()) {
-                view.scanVerified(Bucket.MEMBERS, (key, _) -> {
-                    changes.delete(Bucket.MEMBERS, key);
-                    return true;
-                });
-            }
-            for (ClusterMember member : state.members) {
-                changes.put(Bucket.MEMBERS, MemberIds.hex(member.id()).getBytes(StandardCharsets.UTF_8), MemberJson.write(member).getBytes(StandardCharsets.UTF_8));
-            }
-            session.commit(changes, state.place);
-            session.flush();
         }
     }
 

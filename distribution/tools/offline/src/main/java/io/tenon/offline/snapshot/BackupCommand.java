@@ -3,7 +3,6 @@ package io.tenon.offline.snapshot;
 import io.tenon.offline.choices.KeptChoicesCommand;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.store.MemberFolder;
-import io.tenon.offline.store.MemberStore;
 import io.tenon.spi.command.CommandException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,9 +54,8 @@ public final class BackupCommand implements Callable<Integer> {
         ProgressLine progress = ProgressLine.onTerminal();
         Restoration restoration = new Restoration(new MemberFolder(backup.get(), backupWal), Map.of("name", "default", "initial-cluster", "default=" + url,
                 "initial-cluster-token", "etcd-cluster", "initial-advertise-peer-urls", url), progress);
-        return MemberStore.read(folder, store -> {
-            restoration.run(Restoration.Content.of(folder.root().toString(), store, progress), 0, Optional.empty());
-            SnapshotCommand.warnOfEntriesBehind(store, command.commandLine().getErr());
+        return AppliedStore.read(folder, progress, rows -> {
+            restoration.run(Restoration.Content.of(folder.root().toString(), rows, progress), 0, Optional.empty());
             KeptChoicesCommand.warnIfLeftBehind(folder.member(), command.commandLine().getErr());
             return 0;
         });

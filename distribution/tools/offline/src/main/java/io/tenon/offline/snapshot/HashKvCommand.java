@@ -7,7 +7,6 @@ import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.command.OutputFormat.Figure;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.store.MemberFolder;
-import io.tenon.offline.store.MemberStore;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.RowVisitor;
@@ -61,11 +60,9 @@ public final class HashKvCommand implements Callable<Integer> {
     }
 
     private StoredHash ofMember(MemberFolder folder, ProgressLine progress) throws IOException {
-        progress.begin("hashing");
-        return MemberStore.read(folder, store -> {
-            try (EngineView view = store.session().view()) {
-                return StoredHash.of(view, revision);
-            }
+        return AppliedStore.read(folder, progress, rows -> {
+            progress.begin("hashing");
+            return StoredHash.of(rows, revision);
         });
     }
 

@@ -89,13 +89,11 @@ public final class Restoration {
             return new Content(snapshot.path().toString(), database -> snapshot.copyDatabase(database, progress, check), Entries.NONE);
         }
 
-        /** The store of a stopped member, which must stay open until the content was written. */
-        public static Content of(String name, MemberStore store, ProgressLine progress) {
+        /** The rows of a stopped member, which must stay open until the content was written. */
+        static Content of(String name, EngineView rows, ProgressLine progress) {
             return new Content(name, database -> {
                 progress.begin("copying the store");
-                try (EngineView view = store.session().view()) {
-                    export(view, database);
-                }
+                export(rows, database);
             }, Entries.NONE);
         }
 

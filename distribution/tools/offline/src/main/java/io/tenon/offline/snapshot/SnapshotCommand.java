@@ -17,7 +17,6 @@ import io.tenon.offline.store.MemberStore;
 import io.tenon.offline.store.StoredVersion;
 import io.tenon.spi.command.CommandException;
 import io.tenon.spi.log.LogIdentity;
-import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.storage.export.DatabaseForm.DatabaseFile;
 import io.tenon.spi.storage.export.ExportSource;
@@ -41,14 +40,6 @@ import picocli.CommandLine.Spec;
 @Command(name = "snapshot", description = "Saves, checks and restores snapshots.",
         subcommands = {SnapshotCommand.Save.class, SnapshotCommand.Status.class, SnapshotCommand.Restore.class})
 public final class SnapshotCommand extends CommandGroup {
-
-    /** Warns of entries that are only in the log of a store that was copied. */
-    static void warnOfEntriesBehind(MemberStore store, PrintWriter err) {
-        if (store.entriesBehind() > 0) {
-            err.println("Warning: " + store.entriesBehind() + " entries at the end of the log are not in the snapshot; "
-                    + "start the member once to have them applied");
-        }
-    }
 
     @Command(name = "status", description = "Prints hash, revision, total keys and total size of a snapshot, and checks that the file is complete.")
     static final class Status implements Callable<Integer> {
@@ -92,7 +83,7 @@ public final class SnapshotCommand extends CommandGroup {
         @Override
         public Integer call() throws IOException {
             if (dataDirectory.isPresent()) {
-                saveStore(new MemberFolder(dataDirectory.get(), walDirectory), file, command.commandLine().getErr());
+                saveStore(new MemberFolder(dataDirectory.get(), walDirectory), file);
             } else {
                 Endpoint from = Endpoint.of(endpoint);
                 try (SnapshotWriter snapshot = SnapshotWriter.at(file); RemoteMember member = RemoteMember.connect(from, connectionOptions)) {
@@ -103,18 +94,14 @@ public final class SnapshotCommand extends CommandGroup {
             return 0;
         }
 
-        /** @param err for a warning about entries that are only in the log */
-        static void saveStore(MemberFolder folder, Path file, PrintWriter err) throws IOException {
+        private static void saveStore(MemberFolder folder, Path file) throws IOException {
             ProgressLine progress = ProgressLine.onTerminal();
             try (SnapshotWriter snapshot = SnapshotWriter.at(file)) {
-                MemberStore.read(folder, store -> {
-                    try (EngineView view = store.session().view()) {
-                        DatabaseFile database = new EtcdDatabase().file(ExportSource.of(view));
-                        progress.begin("saving", database.sizeBytes());
-                        snapshot.database(stream -> database.writeTo(new Counted(stream, progress)));
-                    }
+                AppliedStore.read(folder, progress, rows -> {
+                    DatabaseFile database = new EtcdDatabase().file(ExportSource.of(rows));
+                    progress.begin("saving", database.sizeBytes());
+                    snapshot.database(stream -> database.writeTo(new Counted(stream, progress)));
                     progress.end();
-                    warnOfEntriesBehind(store, err);
                     return file;
                 });
             }
@@ -212,16 +199,41 @@ public final class SnapshotCommand extends CommandGroup {
             Optional<Path> member = SnapshotFile.memberWithOwnStore(file).filter(folder -> folder.endsWith("member") && Files.exists(folder.resolve("wal")));
             if (member.isEmpty()) {
                 Content content = Content.of(SnapshotFile.of(file), skipsHashCheck ? HashCheck.SKIPPED : HashCheck.REQUIRED, progress);
+                requireLastWrites();
                 report(restoration, content, target, restoration.run(content, bump, filled));
                 return 0;
             }
             // A runbook for etcd takes this path for the data of the member.
-            return MemberStore.read(new MemberFolder(member.get().getParent(), Optional.empty()), store -> {
-                Content content = Content.of(member.get().resolve("tenon").toString(), store, progress);
+            return AppliedStore.read(new MemberFolder(member.get().getParent(), Optional.empty()), progress, rows -> {
+                Content content = Content.of(member.get().resolve("tenon").toString(), rows, progress);
                 report(restoration, content, target, restoration.run(content, bump, filled));
-                warnOfEntriesBehind(store, command.commandLine().getErr());
                 return 0;
             });
+        }
+
+        /**
+         * Refuses the store of the engine {@code bolt} if its log has later entries. Applying them would be wrong: the other members of the new cluster may be
+         * restored from copies of the file. The database of a member of etcd is restored as by etcdutl.
+         */
+        private void requireLastWrites() throws CommandException {
+            Path database = file.toAbsolutePath().normalize();
+            if (!database.endsWith(Path.of("member", "snap", "db"))) {
+                return;
+            }
+            MemberFolder folder = new MemberFolder(database.getParent().getParent().getParent(), Optional.empty());
+            long behind = 0;
+            try {
+                if (MemberStore.manifest(folder).filter(manifest -> manifest.engine().equals("bolt")).isPresent()) {
+                    behind = MemberStore.read(folder, MemberStore::entriesBehind);
+                }
+            } catch (IOException unusable) {
+                // As after a snapshot was copied to this path. The refused start of that member advises this command.
+                command.commandLine().getErr().println("Warning: only the file is restored, because it cannot be compared with a log: " + unusable.getMessage());
+            }
+            if (behind > 0) {
+                throw new CommandException(file + " lacks the last " + behind + " entries of the member's log. Restore all members from the result of: "
+                        + "tenon util snapshot save FILE --data-dir " + folder.root());
+            }
         }
 
         /** Prints to the standard error, where etcdutl logs. Scripts search for its texts "added member" and "restored snapshot". */

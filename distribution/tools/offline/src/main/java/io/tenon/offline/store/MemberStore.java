@@ -2,6 +2,7 @@ package io.tenon.offline.store;
 
 import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.api.config.Flags;
+import io.tenon.api.consensus.LogMark;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.cluster.EtcdDatabase;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
@@ -161,6 +162,23 @@ public final class MemberStore implements AutoCloseable {
     /** Entries that are in the log and not in the store: a start would apply them, or ask the other members about them. */
     public long entriesBehind() {
         return log.inspected().recovery().lastIndex() - session.applied().index();
+    }
+
+    /** Passes those entries. */
+    public void forEachUnapplied(OfflineLog.EntryVisitor visitor) throws IOException {
+        log.forEachAfter(session.applied().index(), visitor);
+    }
+
+    /** The last of those entries; the place of the store if there are none. */
+    public LogMark lastEntry() throws IOException {
+        LogMark[] last = {session.applied()};
+        forEachUnapplied(entry -> last[0] = new LogMark(entry.term(), entry.index()));
+        return last[0];
+    }
+
+    /** A folder for temporary files, which {@link #close} deletes. */
+    public Path scratch() {
+        return scratch;
     }
 
     @Override

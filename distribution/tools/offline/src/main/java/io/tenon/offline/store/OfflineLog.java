@@ -19,6 +19,8 @@ import java.util.concurrent.ExecutionException;
 
 /** A member's log while no node runs. It is locked, so no node can start meanwhile, and it stays unchanged until it is written. One thread. */
 public final class OfflineLog implements AutoCloseable {
+    private static final long MAX_READ_BYTES = 4L << 20;
+
     private final InspectedLog inspected;
     private final LoopThreads threads;
     private final CompletableFuture<Void> failure;
@@ -59,6 +61,27 @@ public final class OfflineLog implements AutoCloseable {
     /** The log as it was found; for use before it is written. */
     public InspectedLog inspected() {
         return inspected;
+    }
+
+    /** Takes one entry after the other. */
+    @FunctionalInterface
+    public interface EntryVisitor {
+        void visit(Entry entry) throws IOException;
+    }
+
+    /** Passes the entries after an index; for use before the log is written. */
+    public void forEachAfter(long index, EntryVisitor visitor) throws IOException {
+        if (index < inspected.recovery().snapshot().index()) {
+            throw new IOException("the store ends at entry " + index + ", and the log begins after entry " + inspected.recovery().snapshot().index()
+                    + "; run \"tenon util recover\" (docs/recovery.md)");
+        }
+        long next = index + 1;
+        while (next <= inspected.recovery().lastIndex()) {
+            for (Entry entry : inspected.read(next, inspected.recovery().lastIndex() + 1, MAX_READ_BYTES)) {
+                visitor.visit(entry);
+                next++;
+            }
+        }
     }
 
     /** The first call cuts a torn end, as a start does. */

@@ -138,8 +138,7 @@ class ConversionTest {
         assertEquals(1, refused.exit());
         assertTrue(refused.err().contains("the log ends with 1 entries that are not applied"), refused.err());
         UtilResult.of("convert", data.root(), "--to", "3.5").ok();
-        UtilResult saved = UtilResult.of("snapshot", "save", folder.resolve("late.db"), "--data-dir", data.root());
-        assertTrue(saved.err().startsWith("Warning: 1 entries at the end of the log are not in the snapshot"), saved.err());
+        UtilResult.of("snapshot", "save", folder.resolve("late.db"), "--data-dir", data.root()).ok();
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.offline.UtilResult;
+import io.tenon.offline.snapshot.OfflineMember;
 import io.tenon.runtime.member.storage.LogFingerprint;
 import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogBeginning;
@@ -266,7 +267,7 @@ record MemberHistory(Path directory, List<Path> olderCopies, State truth, Map<St
     }
 
     /** Waits until the member has applied the first entry of its own term, and returns the index that it has applied. */
-    private static long awaitLeader(OfflineMember member) throws IOException {
+    static long awaitLeader(OfflineMember member) throws IOException {
         await(member, () -> member.parts().consensus().get().map(Consensus::status)
                 .filter(status -> status.isLeader() && member.parts().applyLoop().applied().term() == status.term()).isPresent(), () -> { });
         return member.parts().applyLoop().applied().index();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.rescue.MemberHistory.State;
+import io.tenon.offline.snapshot.OfflineMember;
 import io.tenon.offline.snapshot.TestSnapshots;
 import io.tenon.wal.DamagedLog;
 import java.io.IOException;

@@ -13,6 +13,7 @@ import io.tenon.api.consensus.HardState;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.rescue.MemberHistory.State;
+import io.tenon.offline.snapshot.OfflineMember;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.OfflineLog;
 import io.tenon.servers.Await;

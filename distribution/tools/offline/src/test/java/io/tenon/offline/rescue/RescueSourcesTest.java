@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.rescue.MemberHistory.State;
+import io.tenon.offline.snapshot.OfflineMember;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import java.io.IOException;

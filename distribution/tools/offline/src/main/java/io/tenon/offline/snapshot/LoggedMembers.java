@@ -1,4 +1,4 @@
-package io.tenon.offline.rescue;
+package io.tenon.offline.snapshot;
 
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
@@ -20,13 +20,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The members of a cluster, from the rows of a store and the entries that follow it. A {@link LogReplay} leaves these entries out. One owner. */
-final class LoggedMembers {
+public final class LoggedMembers {
     private static final Pattern ATTRIBUTES = Pattern.compile("/0/members/([0-9a-f]{1,16})/attributes");
 
     private final Map<Long, ClusterMember> members = new TreeMap<>();
     private final Set<String> removed = new HashSet<>();
 
-    void row(Bucket bucket, byte[] key, byte[] value) {
+    public void row(Bucket bucket, byte[] key, byte[] value) {
         if (bucket == Bucket.MEMBERS) {
             read(new String(value, StandardCharsets.UTF_8)).ifPresent(context -> members.put(context.member().id(), context.member()));
         } else if (bucket == Bucket.MEMBERS_REMOVED) {
@@ -34,7 +34,7 @@ final class LoggedMembers {
         }
     }
 
-    void apply(Entry entry) throws IOException {
+    public void apply(Entry entry) throws IOException {
         switch (entry.type()) {
             case CONF_CHANGE -> change(ConfChange.parseFrom(entry.data()));
             case NORMAL -> {
@@ -86,7 +86,7 @@ final class LoggedMembers {
         }
     }
 
-    List<ClusterMember> list() {
+    public List<ClusterMember> list() {
         return members.values().stream().filter(member -> !removed.contains(MemberIds.hex(member.id()))).toList();
     }
 }

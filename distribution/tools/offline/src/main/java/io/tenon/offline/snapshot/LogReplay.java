@@ -1,18 +1,33 @@
-package io.tenon.offline.rescue;
+package io.tenon.offline.snapshot;
 
+import io.tenon.api.cluster.ClusterMember;
+import io.tenon.api.cluster.MemberIds;
+import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.Flags;
+import io.tenon.api.consensus.Entry;
+import io.tenon.api.consensus.EntryType;
+import io.tenon.api.consensus.LogMark;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.command.ProgressLine;
-import io.tenon.offline.snapshot.Restoration;
+import io.tenon.offline.store.Engines;
+import io.tenon.offline.store.LogTail;
 import io.tenon.offline.store.MemberFolder;
+import io.tenon.offline.store.RowChanges;
+import io.tenon.runtime.member.proposal.RequestCodec;
+import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
+import io.tenon.storage.bolt.BoltEngine;
 import io.tenon.wal.WalStore;
+import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +37,7 @@ import java.util.concurrent.TimeUnit;
  * Applies log entries to a database with the state machines of a real member, so that they have the effect that they had in the cluster. The member is one of
  * two, has no transport, and so never leads: no lease expires, and nothing is added to the entries.
  */
-final class LogReplay {
+public final class LogReplay {
     private static final String OWN_URL = "http://127.0.0.1:1";
     private static final Map<String, String> CLUSTER = Map.of("name", "replay", "initial-advertise-peer-urls", OWN_URL, "initial-cluster",
             "replay=" + OWN_URL + ",absent=http://127.0.0.1:2");
@@ -39,7 +54,7 @@ final class LogReplay {
      *
      * @param scratch a folder that this method creates and removes
      */
-    static void run(Restoration.Content content, Path database, Path scratch, ProgressLine progress) throws IOException {
+    public static void run(Restoration.Content content, Path database, Path scratch, ProgressLine progress) throws IOException {
         MemberFolder folder = new MemberFolder(scratch, Optional.empty());
         try {
             new Restoration(folder, CLUSTER, progress).run(content, 0, Optional.empty());
@@ -47,6 +62,43 @@ final class LogReplay {
             applyAll(folder, database);
         } finally {
             DurableFiles.deleteTree(scratch);
+        }
+    }
+
+    /** Adds an entry of the member's log, unless it is about the members of its cluster or about a key of the v2 API. */
+    public static void add(Entry entry, LogTail tail) throws IOException {
+        if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {
+            return;
+        }
+        InternalRaftRequest request = RequestCodec.parse(entry.data());
+        switch (RequestCodec.kindOf(request).orElseThrow(() -> new IOException("entry " + entry.index() + " is of a later version of etcd"))) {
+            case V2 -> {
+                if (request.getV2().getPath().equals("/0/version")) {
+                    tail.add(entry.data());
+                }
+            }
+            case CLUSTER_MEMBER_ATTR_SET, DOWNGRADE_INFO_SET -> { }
+            // The cluster's version decides the effect of later entries.
+            case CLUSTER_VERSION_SET, RANGE, PUT, DELETE_RANGE, TXN, COMPACTION, LEASE_GRANT, LEASE_REVOKE, LEASE_CHECKPOINT, ALARM, AUTH ->
+                    tail.add(entry.data());
+        }
+    }
+
+    /** Replaces the place and the members of the temporary cluster in a result of {@link #run}. */
+    public static void putPlaceAndMembers(LogMark place, List<ClusterMember> members, Path database) throws IOException {
+        try (EngineSession session = new BoltEngine().openInUse(database.resolveSibling("replay-companions"), database, Engines.OPTIONS)) {
+            RowChanges changes = new RowChanges();
+            try (EngineView view = session.view()) {
+                view.scanVerified(Bucket.MEMBERS, (key, _) -> {
+                    changes.delete(Bucket.MEMBERS, key);
+                    return true;
+                });
+            }
+            for (ClusterMember member : members) {
+                changes.put(Bucket.MEMBERS, MemberIds.hex(member.id()).getBytes(StandardCharsets.UTF_8), MemberJson.write(member).getBytes(StandardCharsets.UTF_8));
+            }
+            session.commit(changes, place);
+            session.flush();
         }
     }
 

@@ -1,4 +1,4 @@
-package io.tenon.offline.rescue;
+package io.tenon.offline.snapshot;
 
 import io.tenon.api.NodeControl;
 import io.tenon.api.Refusal;
@@ -52,7 +52,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** A real member in this process, without a framework, ports or other members. Used by one thread. */
-final class OfflineMember implements NodeControl, AutoCloseable {
+public final class OfflineMember implements NodeControl, AutoCloseable {
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private final LoopThreads threads = new LoopThreads(ThreadPlan.SHARED, (_, cause) -> failure.completeExceptionally(cause));
     /** Present once log and store are open, even if the rest of the start fails. */
@@ -62,7 +62,7 @@ final class OfflineMember implements NodeControl, AutoCloseable {
     }
 
     /** Starts it on the data directory that the configuration names, with the engine that MANIFEST names. */
-    static OfflineMember start(NodeConfig config, LogStore log) throws IOException {
+    public static OfflineMember start(NodeConfig config, LogStore log) throws IOException {
         OfflineMember member = new OfflineMember();
         try {
             member.startNode(config, log);
@@ -107,12 +107,12 @@ final class OfflineMember implements NodeControl, AutoCloseable {
                 new Mvcc(proposals, workers, AnswerBudget.ofHeap(), (KeyValues) slots.get(KeyValues.class), this, config));
     }
 
-    NodeParts parts() {
+    public NodeParts parts() {
         return parts.orElseThrow();
     }
 
     /** Waits for a result; throws if the member fails first. */
-    <T> T await(CompletableFuture<T> result) throws IOException {
+    public <T> T await(CompletableFuture<T> result) throws IOException {
         try {
             CompletableFuture.anyOf(failure, result).join();
             return result.join();
@@ -122,7 +122,7 @@ final class OfflineMember implements NodeControl, AutoCloseable {
     }
 
     /** Makes the applied entries durable in the store. */
-    void flush() throws IOException {
+    public void flush() throws IOException {
         CompletableFuture<LogMark> flushed = new CompletableFuture<>();
         parts().applyLoop().mustRun(() -> parts().storage().flush(parts().applyLoop().applied(), threads.nowNanos(), flushed::complete));
         await(flushed);
@@ -139,7 +139,7 @@ final class OfflineMember implements NodeControl, AutoCloseable {
     }
 
     /** Stops all threads and leaves the files open, as they are at this moment. */
-    void halt() {
+    public void halt() {
         threads.close();
     }
 
