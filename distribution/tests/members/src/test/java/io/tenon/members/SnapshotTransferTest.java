@@ -8,19 +8,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.config.Compat;
+import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.consensus.SnapshotOutcome;
 import io.tenon.api.kv.RangeResult;
 import io.tenon.api.status.Lack;
+import io.tenon.api.swap.SwapPlan;
+import io.tenon.api.swap.SwapRefusedException;
 import io.tenon.api.v2.OmittedV2Keys;
 import io.tenon.cluster.EtcdDatabase;
+import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.snapshot.SnapshotTexts;
 import io.tenon.runtime.member.storage.Manifest;
+import io.tenon.runtime.member.swap.SwapRunner;
 import io.tenon.servers.FileTree;
 import io.tenon.spi.state.StateMachine;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.transport.OutgoingSnapshot;
+import io.tenon.storage.bolt.BoltEngine;
 import io.tenon.storage.memory.MemoryEngine;
 import io.tenon.storage.mvstore.MvStoreEngine;
 import io.tenon.testkit.state.RecordedReply;
@@ -117,6 +123,20 @@ class SnapshotTransferTest {
         cluster.deliver(snapshot);
         cluster.converge();
         cluster.until("the text is released", leader.parts.snapshots().sender().texts()::admitsAnother);
+    }
+
+    @Test
+    void swapToEtcdsFormatNeedsTheV2KeysInTheSnapshot() throws Exception {
+        start(new MemoryEngine()).until("a leader", cluster::hasLeader);
+        Request put = Request.newBuilder().setMethod("PUT").setPath("/1/k").build();
+        cluster.until("the v2 key is put", cluster.leader().propose(InternalRaftRequest.newBuilder().setV2(put).build())::done);
+        NodeParts parts = cluster.leader().parts;
+        SwapRunner swaps = new SwapRunner(parts);
+        swaps.check(new BoltEngine(), SwapPlan.to("bolt"));
+        parts.snapshots().noteNewest(new Snapshot(1, 1, ConfState.EMPTY, parts.machines().membership().snapshotDataWithoutV2Keys()));
+        String refusal = assertThrows(SwapRefusedException.class, () -> swaps.check(new BoltEngine(), SwapPlan.to("bolt"))).getMessage();
+        assertTrue(refusal.contains("lacks keys of the v2 API"), refusal);
+        swaps.check(new MvStoreEngine(), SwapPlan.to("mvstore"));
     }
 
     @Test

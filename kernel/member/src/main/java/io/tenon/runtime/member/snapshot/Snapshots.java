@@ -46,7 +46,7 @@ public final class Snapshots {
     /** An installation runs, and waits for no bundle. */
     private boolean underWay;
     private long installedIndex;
-    private boolean lacksV2Keys;
+    private volatile boolean lacksV2Keys;
 
     /**
      * The parts of a node that snapshots use.
@@ -221,7 +221,7 @@ public final class Snapshots {
         }
     }
 
-    /** True if etcd would not find all keys of the v2 API in the newest snapshot of the log. */
+    /** True if etcd would not find all keys of the v2 API in the newest snapshot of the log. Thread-safe. */
     public boolean lacksV2Keys() {
         return lacksV2Keys;
     }

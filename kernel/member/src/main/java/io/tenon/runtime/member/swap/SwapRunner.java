@@ -57,6 +57,10 @@ public final class SwapRunner {
         if (!node.storage().attached()) {
             throw new SwapRefusedException("the bundle of engine " + from + " is away; start it first");
         }
+        if (target.keepsEtcdDatabase() && node.snapshots().lacksV2Keys()) {
+            throw new SwapRefusedException("the newest snapshot lacks keys of the v2 API, so etcd would start without them: try again when the member has logged "
+                    + "\"saved snapshot\". If it logs none, end the trial of an engine, give it more heap (TENON_HEAP), or delete keys of the v2 API");
+        }
         EngineSize size = node.storage().size().uncompressed();
         SwapCheck check = new SwapCheck(from, target.id(), rows(),
                 size.inUseBytes() * SPACE_PERCENT / 100 + LEAST_SPOOL_BYTES + SwapTarget.RESERVE_BYTES, freeBytes(),
