@@ -22,13 +22,22 @@ final class SqliteMap implements OrderedMap {
     SqliteMap(Path file, EngineOptions options) throws SQLException {
         writer = connect(file);
         try {
-            execute("PRAGMA journal_mode = WAL");
+            useWriteAheadLog();
             execute("PRAGMA synchronous = " + (options.sync() ? "FULL" : "OFF"));
             execute("CREATE TABLE IF NOT EXISTS map (key BLOB PRIMARY KEY, value BLOB NOT NULL)");
             reader = connect(file);
         } catch (SQLException failure) {
             writer.close();
             throw failure;
+        }
+    }
+
+    /** SQLite reports a refused mode only by answering with another one. */
+    private void useWriteAheadLog() throws SQLException {
+        try (Statement statement = writer.createStatement(); ResultSet mode = statement.executeQuery("PRAGMA journal_mode = WAL")) {
+            if (!mode.next() || !"wal".equals(mode.getString(1))) {
+                throw new SQLException("SQLite cannot use a write-ahead log on this file system");
+            }
         }
     }
 
@@ -80,7 +89,10 @@ final class SqliteMap implements OrderedMap {
         execute("COMMIT");
     }
 
-    /** With {@code synchronous = FULL}, each commit is durable already, so this only shortens SQLite's log. Most other libraries have to sync here. */
+    /**
+     * With {@code synchronous = FULL}, each commit is durable already, so this only shortens SQLite's log. Most other libraries have to sync here. A running
+     * scan may keep the log as it is. That is no failure: the answer is then 1, and the next call tries again.
+     */
     @Override
     public void sync() throws SQLException {
         execute("PRAGMA wal_checkpoint(TRUNCATE)");
