@@ -148,7 +148,7 @@ class EtcdDatabaseIT {
             }
             go.kill();
         }
-        try (TenonServer tenon = TenonServer.start(data)) {
+        try (TenonServer tenon = TenonServer.start(data, "--profile=minimal")) {
             assertEquals("behind19\nonly in the log", Etcdctl.ok(tenon.endpoint(), "get", "behind19"));
             assertEquals(before.hash(), Hash.of(tenon.endpoint(), before.revision()).hash());
             tenon.stop();
