@@ -6,12 +6,11 @@ import io.tenon.api.StatusCode;
 import io.tenon.spi.history.HistoryArchive;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The keys of a restore that come from the continuous backup. Used once, by one thread; blocks. */
-final class ArchivedKeys implements KeyRestorer.KeySource, Closeable {
+final class ArchivedKeys implements PastKey.Source, Closeable {
     private final HistoryArchive.Keys keys;
     private final Predicate<ByteString> isDeletedLater;
     private long count;
@@ -45,24 +44,16 @@ final class ArchivedKeys implements KeyRestorer.KeySource, Closeable {
     }
 
     @Override
-    public Optional<WantedKey> next() throws InterruptedException {
+    public Optional<PastKey> next() throws InterruptedException {
         Optional<HistoryArchive.Key> next = read(keys::next,
                 "the continuous backup has failed while its values were read; the same command continues, from another source if need be: ");
         count += next.isPresent() ? 1 : 0;
-        return next.map(key -> new WantedKey(key.kv(), () -> key.deletedAgain() || isDeletedLater.test(key.kv().getKey())));
+        return next.map(key -> new PastKey(key.kv(), () -> key.deletedAgain() || isDeletedLater.test(key.kv().getKey())));
     }
 
     /** The keys so far. */
     long count() {
         return count;
-    }
-
-    long revision() {
-        return keys.revision();
-    }
-
-    List<String> warnings() {
-        return keys.warnings();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.history.UndoRequest.Revisions;
+import io.tenon.api.history.RestoreRequest.Revisions;
 import io.tenon.api.memory.HeapAccount;
 import io.tenon.history.KeyTrace.Kept;
 import io.tenon.spi.history.HistoryArchive;

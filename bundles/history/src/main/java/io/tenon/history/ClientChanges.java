@@ -2,7 +2,7 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.RestoreItem.Outcome;
-import io.tenon.api.history.UndoRequest.Revisions;
+import io.tenon.api.history.RestoreRequest.Revisions;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.history.SpanAuthors.Maker;
 import io.tenon.spi.history.HistoryArchive;

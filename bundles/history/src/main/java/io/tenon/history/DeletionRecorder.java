@@ -41,12 +41,16 @@ import org.slf4j.LoggerFactory;
 final class DeletionRecorder implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(DeletionRecorder.class);
 
+    /** The names of keys that went with their lease may take this part of the size of the bin, in addition. */
+    private static final int LEASED_PART_OF_BIN = 16;
+
     private final KeyHistory history;
     private final Supplier<LongPredicate> leases;
     private final RevisionTimes times;
     private final GroupFile file;
     private final DeletedGroups deletedGroups;
     private final RecycleBin bin;
+    private final RecycleBin leasedNames;
     private final EarlierVersions earlier;
     private final MissedRevisions missed;
     /** The first of the missed revisions, while it is being read. */
@@ -73,6 +77,7 @@ final class DeletionRecorder implements Closeable {
         times = files.times;
         file = files.file;
         bin = files.bin;
+        leasedNames = bin.openBeside("leased", LEASED_PART_OF_BIN);
         missed = files.missed;
         deletedGroups = file.groups();
         groups = deletedGroups.all();
@@ -99,6 +104,14 @@ final class DeletionRecorder implements Closeable {
     /** Callable from any thread. */
     SpecChanges changes() {
         return earlier.changes();
+    }
+
+    /**
+     * The plain keys that went with their lease, so that an undo can name them. Their values are not kept: a lease is often meant to end a secret. Callable
+     * from any thread.
+     */
+    RecycleBin leasedNames() {
+        return leasedNames;
     }
 
     /** An index of {@link #groups}. Callable from any thread. */
@@ -207,15 +220,17 @@ final class DeletionRecorder implements Closeable {
             // A start may apply many compactions again, and join them. Values that they have saved must not displace others, or return after their removal.
             long unsaved = bin.completeRevision() + 1;
             Due span = new Due(from, revision, unsaved, earlier.new Saving(revision), changes().new Saving(recorded));
-            try (RecycleBin.Writer writer = bin.new Writer()) {
-                long savedKeys = due.isEmpty() ? 0 : save(due, writer, span);
+            try (RecycleBin.Writer writer = bin.new Writer(); RecycleBin.Writer names = leasedNames.new Writer()) {
+                long savedKeys = save(due, writer, names, span);
                 writer.finish();
+                names.finish();
                 savedRevision = revision;
                 if (mayBeRepeated && savedKeys < due.stream().filter(group -> group.firstRevision() >= from && group.lastRevision() <= revision)
                         .mapToLong(Group::keys).sum()) {
                     span.changes.giveUp();
                 } else {
                     bin.markComplete(Math.max(recorded.from(), unsaved), recorded.to());
+                    leasedNames.markComplete(Math.max(recorded.from(), unsaved), recorded.to());
                 }
                 mayBeRepeated = false;
                 span.finishVersions();
@@ -254,21 +269,20 @@ final class DeletionRecorder implements Closeable {
     /** Removes the values that are too old. */
     void expire(Instant now) throws IOException {
         bin.trim(now);
+        leasedNames.trim(now);
         earlier.bin().trim(now);
         changes().bin().trim(now);
     }
 
     /** Returns the number of saved keys. */
-    private long save(List<Group> due, RecycleBin.Writer writer, Due span) throws IOException {
+    private long save(List<Group> due, RecycleBin.Writer writer, RecycleBin.Writer names, Due span) throws IOException {
         long savedKeys = 0;
         GroupIndex index = new GroupIndex(due, singles::mayContain);
-        long first = Math.max(span.from, due.stream().mapToLong(Group::firstRevision).min().orElseThrow());
-        long last = Math.min(span.revision, due.stream().mapToLong(Group::lastRevision).max().orElseThrow());
-        Optional<Place> place = Optional.of(Place.of(first));
+        Optional<Place> place = Optional.of(Place.of(span.from));
         while (place.isPresent()) {
             DeletedPage page;
             try {
-                page = history.deleted(place.get(), last);
+                page = history.deleted(place.get(), span.revision);
             } catch (RefusedException compacted) {
                 writer.finish(); // the time is over, but these values are saved
                 throw compacted;
@@ -276,12 +290,15 @@ final class DeletionRecorder implements Closeable {
             for (DeletedKey key : page.keys()) {
                 KeyValue kv = keyValue(key);
                 Optional<Group> group = index.find(key.place().revision(), kv.getKey());
+                boolean isUnsaved = key.place().revision() >= span.unsaved;
                 if (group.isEmpty()) {
+                    if (isUnsaved && kv.getLease() != 0 && earlier.interpretation().of(kv.getKey()).flatMap(known -> known.kind(kv)).isEmpty()) {
+                        names.add(new DeletedKey(key.place(), kv.toBuilder().clearValue().build().toByteString()));
+                    }
                     continue;
                 }
                 savedKeys++;
                 boolean isExpendable = earlier.interpretation().isExpendable(kv);
-                boolean isUnsaved = key.place().revision() >= span.unsaved;
                 if (isUnsaved && isExpendable) {
                     writer.addExpendable(key, kv.getKey());
                 } else if (isUnsaved) {
@@ -308,6 +325,7 @@ final class DeletionRecorder implements Closeable {
             savedRevision = saved;
             changes().bin().purge(purge::purgesEarlier, saved);
             earlier.bin().purge(purge::purgesEarlier, saved);
+            leasedNames.purge(purge::purges, saved);
             bin.purge(purge::purges, saved);
             purge.change(deletedGroups);
             publish();

@@ -5,6 +5,7 @@ import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.StatusCode;
+import io.tenon.api.history.RestoreCounts;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Detail;
 import io.tenon.api.history.RestoreItem.Outcome;
@@ -12,7 +13,6 @@ import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreOptions.Leased;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
-import io.tenon.api.history.RestoreResult;
 import io.tenon.history.KeyWrite.Guard;
 import io.tenon.spi.history.RestorePlan;
 import io.tenon.spi.history.RestorePlan.Role;
@@ -20,7 +20,6 @@ import io.tenon.wire.etcdserverpb.Compare.CompareResult;
 import io.tenon.wire.etcdserverpb.TxnRequest;
 import io.tenon.wire.etcdserverpb.TxnResponse;
 import io.tenon.wire.mvccpb.KeyValue;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,9 +42,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes keys back by transactions, many at a time and in order. An object has a transaction, and so a revision, of its own. Other keys share one, with a
- * nested transaction for each. That of a key does nothing if the key was changed since it was read. So it may be sent again when its outcome is unknown, for
- * example because the leader has ended. An interpreter may ask for one transaction for an owner and its first dependent. Used once, by one thread.
+ * Writes the keys of a {@link Restoration} by transactions, many at a time and in order. An object has a transaction, and so a revision, of its own. Other
+ * keys share one, with a nested transaction for each. That of a key does nothing if the key was changed since it was read. So it may be sent again when its
+ * outcome is unknown, for example because the leader has ended. An interpreter may ask for one transaction for an owner and its first dependent. Used once, by
+ * one thread.
  */
 final class KeyRestorer {
     /** Keys that wait for their answers, before more are read. */
@@ -97,18 +97,8 @@ final class KeyRestorer {
     private long tooLarge;
     private long deletedAgain;
 
-    /** What happens to a key that exists with another value. */
-    enum Existing { KEEP, REPLACE }
-
     /** @param needsOwnRevision is asked for keys that are not in a unit */
-    record Settings(Mode mode, Leaseless leaseless, Leased leased, Existing existing, Predicate<KeyValue> needsOwnRevision,
-                    BiPredicate<ByteString, ByteString> sharesRevision) {
-    }
-
-    /** Returns the keys one after the other, and is empty at the end. May block. */
-    @FunctionalInterface
-    interface KeySource {
-        Optional<WantedKey> next() throws InterruptedException, IOException;
+    record Settings(Mode mode, Leaseless leaseless, Leased leased, Predicate<KeyValue> needsOwnRevision, BiPredicate<ByteString, ByteString> sharesRevision) {
     }
 
     /** An object that is expected to stay, and the revision in which it was written. */
@@ -227,10 +217,11 @@ final class KeyRestorer {
         }
     }
 
-    /** Reports a key that exists and is not written. */
+    /** Reports a key that is not written. */
     void keep(RestoreItem item) {
         same += item.outcome() == Outcome.UNCHANGED ? 1 : 0;
-        changed += item.outcome() == Outcome.SKIP ? 1 : 0;
+        changed += item.outcome() == Outcome.SKIP || item.detail() == Detail.OTHER_VALUE ? 1 : 0;
+        deletedAgain += item.detail() == Detail.DELETED_LATER ? 1 : 0;
         keptConflict |= item.outcome() == Outcome.CONFLICT;
         listener.onItem(item);
     }
@@ -246,23 +237,6 @@ final class KeyRestorer {
         keep(new RestoreItem(wanted.key(), wanted.kind(), outcome, reason, detail));
     }
 
-    /** The outcome of a key that does not end as asked. An object or a planned key never passes for a success. */
-    private static Outcome missed(WantedKey wanted) {
-        return wanted.plan().isPresent() || !wanted.kind().isEmpty() ? Outcome.CONFLICT : Outcome.SKIP;
-    }
-
-    private void skip(WantedKey wanted, String reason) {
-        if (wanted.plan().isPresent()) {
-            unwritten.put(wanted.key(), Outcome.CONFLICT);
-        }
-        listener.onItem(new RestoreItem(wanted.key(), wanted.kind(), missed(wanted), reason));
-    }
-
-    private void skipDeletedAgain(WantedKey wanted) {
-        deletedAgain++;
-        skip(wanted, "it was written and deleted again since");
-    }
-
     /** Gives up the transactions that have no answer yet, so that the node does not repeat them after the command has ended. */
     void abandon() {
         sent.forEach(batch -> batch.answer.cancel(false));
@@ -270,11 +244,11 @@ final class KeyRestorer {
 
     /** Whether a key has not ended as asked. */
     boolean hasConflict() {
-        return keptConflict || unwritten.containsValue(Outcome.CONFLICT);
+        return keptConflict;
     }
 
     /** Whether a planned write has ended as a conflict. */
-    boolean isConflict(ByteString key) {
+    private boolean isConflict(ByteString key) {
         return unwritten.get(key) == Outcome.CONFLICT;
     }
 
@@ -292,8 +266,8 @@ final class KeyRestorer {
     }
 
     /** @param gone keys that should have come, but have no value any more */
-    RestoreResult result(long gone, List<String> warnings) {
-        return new RestoreResult(total, restored, bytes, withLease, same, changed, leaseEnded, gone, tooLarge, deletedAgain, warnings);
+    RestoreCounts counts(long gone, List<String> warnings) {
+        return new RestoreCounts(total, restored, bytes, withLease, same, changed, leaseEnded, gone, tooLarge, deletedAgain, warnings);
     }
 
     /** Sends the collected keys as one transaction. */
@@ -356,7 +330,7 @@ final class KeyRestorer {
     private void tellProgress() {
         if (System.nanoTime() - nextProgressNanos >= 0) {
             nextProgressNanos = System.nanoTime() + PROGRESS_NANOS;
-            listener.onProgress(result(0, List.of()));
+            listener.onProgress(counts(0, List.of()));
         }
     }
 
@@ -368,39 +342,44 @@ final class KeyRestorer {
             keep(wanted, Outcome.UNCHANGED, now.isPresent() ? "it exists with this value" : "it is deleted already");
         } else if (now.isPresent() && wanted.has(Role.DERIVED)) {
             count(new KeyWrite(wanted, 0, 0, guards, 0), revision);
-        } else if (wanted.plan().filter(plan -> plan.seenRevision() != revision).isPresent()) {
-            return replan(new KeyWrite(wanted, revision, 0, guards, 0), now);
-        } else if (now.isPresent() && wanted.plan().isEmpty() && settings.existing == Existing.KEEP) {
-            keep(wanted, missed(wanted), "it exists with another value");
-        } else if (now.isEmpty() && wanted.deletedAgain().getAsBoolean()) {
-            skipDeletedAgain(wanted);
+        } else if (wanted.rule().isPresent() || wanted.plan().orElseThrow().seenRevision() != revision) {
+            return decide(new KeyWrite(wanted, revision, 0, guards, 0), now);
         } else {
             return attach(new KeyWrite(wanted, revision, 0, guards, 0), now);
         }
         return Optional.empty();
     }
 
-    /** A plain key that is set back needs its earlier lease too, unless that has ended. With another one, it would expire at the wrong time. */
+    /** A plain key needs its earlier lease too, unless that has ended. With another one, it would expire at the wrong time. */
     private boolean isFulfilled(WantedKey wanted, Optional<KeyValue> now) {
-        boolean needsLease = wanted.isPlain() && settings.existing == Existing.REPLACE && (wanted.lease() == 0 || leases.contains(wanted.lease()));
+        boolean needsLease = wanted.isPlain() && (wanted.lease() == 0 || leases.contains(wanted.lease()));
         return wanted.isFulfilledBy(now) && !(needsLease && now.filter(present -> present.getLease() != wanted.lease()).isPresent());
     }
 
-    /** For a key that a client has changed since it was read. */
+    /** Asks the key's rule, or for an object that a client has changed since the plan, its replanner. */
+    private Optional<KeyWrite> decide(KeyWrite write, Optional<KeyValue> now) {
+        WantedKey wanted = write.wanted();
+        if (wanted.rule().isEmpty()) {
+            return replan(write, now);
+        }
+        if (wanted.rule().get().decide(now) instanceof PlainUndo.Keep(Outcome outcome, String reason, Detail detail)) {
+            keep(wanted, outcome, reason, detail);
+            return Optional.empty();
+        }
+        return attach(new KeyWrite(wanted, now.map(KeyValue::getModRevision).orElse(0L), 0, write.guards(), write.attempts()), now);
+    }
+
     private Optional<KeyWrite> replan(KeyWrite write, Optional<KeyValue> now) {
         WantedKey wanted = write.wanted();
         Optional<RestorePlan.Replanner> replanner = wanted.plan().flatMap(RestorePlan.Write::replanner);
         if (now.isEmpty() || replanner.isEmpty()) {
-            keep(wanted, missed(wanted), now.isEmpty() ? "a client deleted it during the restore" : CHANGED_MEANWHILE);
+            keep(wanted, Outcome.CONFLICT, now.isEmpty() ? "a client deleted it during the restore" : CHANGED_MEANWHILE);
             return Optional.empty();
         }
         RestorePlan.Replanned again = replanner.get().replan(now.get());
         if (again.value().isEmpty()) {
             keep(wanted, again.item().outcome(), again.item().reason(), again.item().detail());
             return Optional.empty();
-        }
-        if (wanted.isPlain()) {
-            return attach(new KeyWrite(wanted, now.get().getModRevision(), 0, write.guards(), write.attempts()), now);
         }
         ByteString value = again.value().get();
         RestorePlan.Write first = wanted.plan().orElseThrow();
@@ -424,14 +403,13 @@ final class KeyRestorer {
                     + "; if it is no lock, add --force-leased", Detail.LEASED);
             return Optional.empty();
         }
-        // An absent key would have gone with its lease anyway, but an existing one keeps the wrong value.
-        if (ended && settings.leaseless == Leaseless.LEAVE_OUT && now.isPresent() && wanted.plan().isPresent()) {
-            keep(wanted, Outcome.CONFLICT, "the lease of its earlier value has ended; add --without-lease", Detail.LEASE_ENDED);
-            return Optional.empty();
-        }
         leaseEnded += ended ? 1 : 0;
         if (ended && settings.leaseless == Leaseless.LEAVE_OUT) {
-            listener.onItem(new RestoreItem(wanted.key(), wanted.kind(), Outcome.SKIP, "its lease has ended", Detail.LEASE_ENDED));
+            // An absent object, such as an event, is meant to go with its lease.
+            RestoreItem item = new RestoreItem(wanted.key(), wanted.kind(), wanted.isPlain() || now.isPresent() ? Outcome.CONFLICT : Outcome.SKIP,
+                    "the lease of its earlier value has ended; add --without-lease", Detail.LEASE_ENDED);
+            keptConflict |= now.isPresent();
+            listener.onItem(item);
             return Optional.empty();
         }
         KeyWrite attached = new KeyWrite(wanted, write.seenRevision(), ended ? 0 : wanted.lease(), write.guards(), write.attempts());
@@ -501,7 +479,7 @@ final class KeyRestorer {
         sentBytes -= sizeBytes(batch.writes);
         if (refusal.equals(Optional.of(Refusals.REQUEST_IS_TOO_LARGE)) && batch.writes.size() == 1) {
             tooLarge++;
-            skip(batch.writes.getFirst().wanted(), "it does not fit into a transaction");
+            keep(batch.writes.getFirst().wanted(), Outcome.CONFLICT, "it does not fit into a transaction; a larger --max-request-bytes helps");
             return Optional.empty();
         }
         refusal.ifPresent(_ -> open.add(batch.writes));
@@ -531,17 +509,14 @@ final class KeyRestorer {
             count(new KeyWrite(wanted, write.seenRevision(), now.map(KeyValue::getLease).orElse(0L), write.guards(), 0), revision);
             return Optional.empty();
         }
-        if (now.isEmpty() && wanted.deletedAgain().getAsBoolean()) {
-            skipDeletedAgain(wanted);
-            return Optional.empty();
-        }
         if (write.attempts() >= MAX_ATTEMPTS) {
-            keep(wanted, missed(wanted), "clients wrote it during each of " + MAX_ATTEMPTS + " attempts");
+            keep(wanted, Outcome.CONFLICT, "clients wrote it during each of " + MAX_ATTEMPTS + " attempts");
             return Optional.empty();
         }
         leaseEnded -= write.lease() == wanted.lease() ? 0 : 1; // the next attempt counts it again
-        if (revision != write.seenRevision()) {
-            return replan(write, now);
+        // An absent key may have been written and deleted again meanwhile, which only its rule sees.
+        if (wanted.rule().isPresent() || revision != write.seenRevision()) {
+            return decide(write, now);
         }
         for (Guard guard : write.guards()) {
             // A key that is being sent again comes before this one.

@@ -1,7 +1,7 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.history.UndoRequest.Revisions;
+import io.tenon.api.history.RestoreRequest.Revisions;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.KeyInterpreter.Phase;
 import io.tenon.spi.history.RestorePlan;
@@ -28,6 +28,7 @@ final class KeyTrace {
     /** The last deletion that belongs to the span; 0 for none. */
     private long deletedRevision;
     private long otherDeletedRevision;
+    private Optional<KeyValue> lostWithLease = Optional.empty();
 
     /**
      * A version whose value is read when it is needed.
@@ -35,6 +36,11 @@ final class KeyTrace {
      * @param header has no value
      */
     record Kept(KeyValue header, Supplier<ByteString> value) {
+
+        /** A version whose value is in the heap. */
+        static Kept of(KeyValue version) {
+            return new Kept(version.toBuilder().clearValue().build(), version::getValue);
+        }
 
         KeyValue read() {
             return header.toBuilder().setValue(value.get()).build();
@@ -101,6 +107,16 @@ final class KeyTrace {
     /** Notes a deletion that does not belong to the span. */
     void noteOtherDeletion(long revision) {
         otherDeletedRevision = Math.max(otherDeletedRevision, revision);
+    }
+
+    /** Notes that the key existed at the start of the span, and that its value has gone with its lease. */
+    void loseWithLease() {
+        lostWithLease = Optional.of(KeyValue.newBuilder().setKey(key).build());
+    }
+
+    /** After {@link #loseWithLease}: the key without a value. */
+    Optional<KeyValue> lostWithLease() {
+        return lostWithLease;
     }
 
     /** Whether a deletion has followed that does not belong to the span. */

@@ -3,7 +3,9 @@ package io.tenon.history;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
+import io.tenon.api.history.RestoreRequest.Revisions;
 import io.tenon.history.KeyTrace.Kept;
+import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.history.KeyInterpreter.Phase;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The keys that a span has written or deleted. Their values are in a spool, and the rest is limited to the memory of a task. Used by one thread. */
 final class KeyTraces {
@@ -83,6 +86,22 @@ final class KeyTraces {
                 }
             });
         }
+    }
+
+    /** Notes the deletions of these keys that a source has in some revisions. Returns this. */
+    KeyTraces noteDeletions(SourceChain.Replay source, Revisions revisions) throws IOException {
+        source.visit(revisions, new HistoryArchive.Rows() {
+            @Override
+            public void onPut(long revision, ByteString key, Supplier<KeyValue> version) {
+                // The store shows whether a key exists now.
+            }
+
+            @Override
+            public void onDeletion(long revision, ByteString key) {
+                find(key).ifPresent(trace -> trace.noteOtherDeletion(revision));
+            }
+        });
+        return this;
     }
 
     Kept spooled(KeyTrace trace, KeyValue version) {

@@ -49,7 +49,7 @@ record KeyWrite(WantedKey wanted, long seenRevision, long lease, List<Guard> gua
 
     /** What is reported if the key is written. */
     RestoreItem item() {
-        return wanted.plan().filter(_ -> !wanted.isPlain() || wanted.has(Role.REMOVED)).map(RestorePlan.Write::item)
+        return wanted.plan().map(RestorePlan.Write::item)
                 .orElseGet(() -> new RestoreItem(wanted.key(), wanted.kind(), seenRevision == 0 ? Outcome.CREATE : Outcome.OVERWRITE, ""));
     }
 

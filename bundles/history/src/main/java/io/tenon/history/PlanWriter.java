@@ -1,15 +1,14 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.history.RestoreCounts;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreOptions.Leased;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
-import io.tenon.api.history.RestoreResult;
 import io.tenon.commands.KeyPattern;
-import io.tenon.history.KeyRestorer.Existing;
 import io.tenon.history.KeyRestorer.Written;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.KeyInterpreter.KeyReader;
@@ -39,11 +38,8 @@ final class PlanWriter implements AutoCloseable {
     private final KeyRestorer restorer;
     private boolean hasUnknownObjects;
 
-    /**
-     * @param existing is for keys without a plan
-     * @param watch    how long a delayed write waits, and how long the written objects are watched
-     */
-    record Manner(Mode mode, Leaseless leaseless, Leased leased, Existing existing, Duration watch) {
+    /** @param watch how long a delayed write waits, and how long the written objects are watched */
+    record Manner(Mode mode, Leaseless leaseless, Leased leased, Duration watch) {
     }
 
     /** @param installations while they have no interpreter, any key may be an object, and gets a revision of its own */
@@ -52,7 +48,7 @@ final class PlanWriter implements AutoCloseable {
         this.installations = installations;
         this.listener = listener;
         this.manner = manner;
-        restorer = new KeyRestorer(node, new KeyRestorer.Settings(manner.mode, manner.leaseless, manner.leased, manner.existing, this::needsOwnRevision,
+        restorer = new KeyRestorer(node, new KeyRestorer.Settings(manner.mode, manner.leaseless, manner.leased, this::needsOwnRevision,
                 (first, second) -> installations.of(first).filter(known -> known.sharesRevision(first, second)).isPresent()), listener);
     }
 
@@ -175,7 +171,7 @@ final class PlanWriter implements AutoCloseable {
     }
 
     /** Waits, and then reports the written objects that were deleted or changed again. The suppliers of the plan must still work. */
-    void watch(RestoreResult result) throws InterruptedException {
+    void watch(RestoreCounts result) throws InterruptedException {
         if (restorer.watched().isEmpty() || !manner.watch.isPositive()) {
             return;
         }

@@ -23,8 +23,6 @@ import io.tenon.api.history.RestoreOptions;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
-import io.tenon.api.history.UndoRequest;
-import io.tenon.api.history.UndoResult;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.lease.Leases;
@@ -300,18 +298,17 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     @Override
     public RestoreResult restore(RestoreRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
         RecorderThread.Opened open = recorder.await();
-        NodeRequests writer = listener.command().map(command -> node.through(new CommandWrites(calls, command)::reported)).orElse(node);
+        NodeRequests writer = listener.command().map(command -> writerOf(command, request.target())).orElse(node);
         Optional<String> warning = prepare(request.mode(), writer);
-        UndoneLines lines = new UndoneLines(open.recorder().index(), listener);
-        if (request.source() instanceof RestoreRequest.Deleted deleted && request.mode() == Mode.WRITE && options.into().isEmpty()) {
-            lines.expectOnly(DeletedGroups.numbered(open.recorder().groups(), deleted.number()));
-        }
+        var member = new Restoration.Member(writer, open, folder, objectsTurn, archive(), this::snapshotsForRestore, authors);
+        Restoration restoration = new Restoration(member, request, options, listener);
         try {
-            RestoreResult result = new Restoration(new Restoration.Member(writer, open, folder, objectsTurn, archive(), this::snapshotsForRestore), request,
-                    options, lines).run();
-            recorder.mark(lines.undone(_ -> options.selection().isEmpty() && options.namespace().isEmpty() && result.gone() == 0));
-            return result.withWarnings(warning.stream().toList());
-        } catch (IOException failure) {
+            RestoreResult result = restoration.run(warning);
+            if (request.mode() == Mode.WRITE) {
+                recorder.mark(restoration.marks());
+            }
+            return result;
+        } catch (IOException | UncheckedIOException failure) {
             throw refusal(StatusCode.UNAVAILABLE, "cannot read the values: " + failure);
         }
     }
@@ -326,52 +323,10 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
         return groupAuthors.of(numbers, recorder.await());
     }
 
-    @Override
-    public UndoResult undo(UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
-        Optional<DeletedGroup> inexact = inexactLine(request);
-        if (inexact.isPresent()) {
-            var restore = new RestoreRequest(new RestoreRequest.Deleted(inexact.get().number()), request.mode(), request.leaseless());
-            return new UndoResult(restore(restore, options, listener), Optional.empty(), List.of());
-        }
-        return undo(Optional.empty(), request, options, listener);
-    }
-
-    /** The operator consents to one older snapshot, and each line may need another one. So only a single line is restored from it. */
-    private Optional<DeletedGroup> inexactLine(UndoRequest request) {
-        return request.target() instanceof UndoRequest.Lines(List<Long> numbers) && numbers.size() == 1 && request.filter().equals(UndoRequest.Filter.ALL)
-                ? deleted().stream().filter(line -> numbers.contains(line.number()) && line.values() == DeletedGroup.Values.OLDER_SNAPSHOT).findFirst()
-                : Optional.empty();
-    }
-
-    @Override
-    public UndoResult undoBy(String client, UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
-        if (!(request.target() instanceof UndoRequest.Span || request.target() instanceof UndoRequest.Revisions)) {
-            throw refusal(StatusCode.INVALID_ARGUMENT, "an undo by client needs a span of time or of revisions");
-        }
-        return undo(Optional.of(new Undoing.ByClient(client, authors)), request, options, listener);
-    }
-
-    private UndoResult undo(Optional<Undoing.ByClient> by, UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
-        RecorderThread.Opened open = recorder.await();
-        NodeRequests writer = listener.command().map(command -> writerOf(command, request.target())).orElse(node);
-        Optional<String> warning = prepare(request.mode(), writer);
-        Undoing undoing = new Undoing(new Restoration.Member(writer, open, folder, objectsTurn, archive(), this::snapshotsForRestore), request, options,
-                listener);
-        try {
-            UndoResult result = undoing.run(by);
-            if (request.mode() == Mode.WRITE) {
-                recorder.mark(undoing.marks());
-            }
-            return new UndoResult(result.keys().withWarnings(warning.stream().toList()), result.revisions(), result.unknown());
-        } catch (IOException | UncheckedIOException failure) {
-            throw refusal(StatusCode.UNAVAILABLE, "cannot read the values: " + failure);
-        }
-    }
-
     /** In the console, any user may set one key back to a version. Everything else is for operators. */
-    private NodeRequests writerOf(ClientCall command, UndoRequest.Target target) {
+    private NodeRequests writerOf(ClientCall command, RestoreRequest.Target target) {
         CommandWrites writes = new CommandWrites(calls, command);
-        return node.through(command.client().edge() != Client.Edge.SHELL && target instanceof UndoRequest.Version ? writes::admitted : writes::reported);
+        return node.through(command.client().edge() != Client.Edge.SHELL && target instanceof RestoreRequest.Version ? writes::admitted : writes::reported);
     }
 
     @Override

@@ -120,6 +120,11 @@ final class RecycleBin {
         return bin;
     }
 
+    /** Opens a bin in the folder beside this one, with the same age and a part of the size. */
+    RecycleBin openBeside(String name, int part) throws IOException {
+        return open(folder.resolveSibling(name), () -> new Limits(limits.get().bytes / part, limits.get().age));
+    }
+
     KeyRecovery.BinSize size() {
         List<BinFile> now = parts;
         return new KeyRecovery.BinSize(now.stream().mapToLong(BinFile::sizeBytes).sum(), limits.get().bytes,

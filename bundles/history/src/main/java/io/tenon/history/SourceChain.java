@@ -3,7 +3,7 @@ package io.tenon.history;
 import io.tenon.api.RefusedException;
 import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreOrigin;
-import io.tenon.api.history.UndoRequest.Revisions;
+import io.tenon.api.history.RestoreRequest.Revisions;
 import io.tenon.history.ScheduledSnapshots.Saved;
 import io.tenon.spi.history.HistoryArchive;
 import java.io.IOException;

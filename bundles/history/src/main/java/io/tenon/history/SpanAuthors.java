@@ -3,7 +3,7 @@ package io.tenon.history;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
 import io.tenon.api.history.ChangeAuthors;
-import io.tenon.api.history.UndoRequest.Revisions;
+import io.tenon.api.history.RestoreRequest.Revisions;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;

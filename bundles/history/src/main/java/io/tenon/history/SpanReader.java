@@ -2,7 +2,7 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
-import io.tenon.api.history.UndoRequest.Revisions;
+import io.tenon.api.history.RestoreRequest.Revisions;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyPrefix;
 import io.tenon.commands.KeyPattern;
@@ -44,7 +44,8 @@ final class SpanReader {
     private List<CompleteRevisions.Span> changeGaps = List.of();
     /** Whether an object was written between the start of the span and the compaction. */
     private boolean hasWrittenObjects;
-    private boolean usesBin;
+    /** Whether the bin may lack deletions of the span. */
+    private boolean lacksDeletions;
 
     SpanReader(RecorderThread.Opened records, Revisions span, UndoFilter filter, KeyTraces traces) {
         this.records = records;
@@ -65,19 +66,19 @@ final class SpanReader {
         return List.copyOf(unknown);
     }
 
-    /** Whether a key that seems to be new may have been deleted and created again. Even a bin without gaps lacks the keys that went with their lease. */
+    /** False if another source may have more. */
+    boolean hasAllValues() {
+        return unknown.isEmpty() && traces.all().stream().flatMap(trace -> trace.lostWithLease().stream()).noneMatch(key -> filter.matches(List.of(key)));
+    }
+
+    /** Whether a key that seems to be new may have been deleted and created again. */
     boolean mayHaveExisted(KeyValue created) {
-        return usesBin && created.getCreateRevision() > span.first();
+        return lacksDeletions && created.getCreateRevision() > span.first();
     }
 
     /** The part of the span that the keyspace's history lacks. */
     Optional<Revisions> compactedPart() {
         return compacted < span.first() ? Optional.empty() : Optional.of(new Revisions(span.first(), Math.min(span.last(), compacted)));
-    }
-
-    /** Whether the keyspace's history has some of the span. */
-    boolean usesHistory() {
-        return span.last() > compacted;
     }
 
     /** Whether a version may have other content than the key had at the start or the end of these revisions, which end with the span. */
@@ -207,11 +208,35 @@ final class SpanReader {
             });
             records.recorder().changes().inBin(span.last() + 1, compacted, next);
         }
-        usesBin = true;
         reportGaps("deletions", records.bin().gaps(part.first(), part.last()));
+        if (!filter.isForObjects()) {
+            readLeased();
+        }
+        if (records.bin().purgedRevision() >= span.first()) {
+            unknown.add("a purge has removed values from the recycle bin, which then reached to revision " + records.bin().purgedRevision()
+                    + ". Deletions and changes of the purged keys up to that revision are not undone");
+        }
+        lacksDeletions = !unknown.isEmpty();
         if (filter.mayMatchObjects() && hasObjects()) {
             changeGaps = records.recorder().changes().bin().gaps(part.first(), compacted);
             reportGaps("changes of objects", changeGaps);
+        }
+    }
+
+    /** Finds the keys from before the span that have gone with their lease: in the span, or later if the span may have changed them. */
+    private void readLeased() throws IOException {
+        RecycleBin names = records.recorder().leasedNames();
+        try (RecycleBin.Values ended = names.read(KeyHistory.Place.of(span.first()), compacted)) {
+            ended.forEachRemaining(deleted -> {
+                KeyValue last = DeletionRecorder.keyValue(deleted);
+                if (last.getCreateRevision() < span.first() && filter.mayMatch(last.getKey())
+                        && (deleted.place().revision() <= span.last() || last.getModRevision() >= span.first())) {
+                    traces.trace(last.getKey()).loseWithLease();
+                }
+            });
+        }
+        if (unknown.isEmpty()) {
+            reportGaps("keys that went with their lease", names.gaps(span.first(), compacted));
         }
     }
 

@@ -24,7 +24,7 @@ import java.util.stream.LongStream;
  * purpose, so all later deletions are read first. Keys are kept as hashes of 64 bits: the memory does not depend on their length. Used once, by one thread;
  * blocks on the disk.
  */
-final class UndeletedKeys implements KeyRestorer.KeySource, Closeable {
+final class UndeletedKeys implements PastKey.Source, Closeable {
     /** With 16 bytes for each key, this is an eighth of the heap. The index of the keyspace needed more while these keys existed. */
     private static final long MAX_KEYS = HeapBudget.TASK.bytes() / 32;
 
@@ -104,7 +104,7 @@ final class UndeletedKeys implements KeyRestorer.KeySource, Closeable {
     }
 
     @Override
-    public Optional<WantedKey> next() {
+    public Optional<PastKey> next() {
         while (values.hasNext()) {
             DeletedKey deleted = values.next();
             KeyValue kv = DeletionRecorder.keyValue(deleted);
@@ -112,7 +112,7 @@ final class UndeletedKeys implements KeyRestorer.KeySource, Closeable {
             long revision = deleted.place().revision();
             int at = Arrays.binarySearch(hashes, hash(key));
             if (at >= 0 && revisions[at] == revision) {
-                return Optional.of(new WantedKey(kv, () -> deletedAgain.get(at) || isDeletedAfter(key, revision)));
+                return Optional.of(new PastKey(kv, () -> deletedAgain.get(at) || isDeletedAfter(key, revision)));
             }
         }
         return Optional.empty();

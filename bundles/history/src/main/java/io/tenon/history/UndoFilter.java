@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
 import io.tenon.api.history.RestoreOptions;
-import io.tenon.api.history.UndoRequest;
-import io.tenon.api.history.UndoRequest.Revisions;
+import io.tenon.api.history.RestoreRequest;
+import io.tenon.api.history.RestoreRequest.Revisions;
 import io.tenon.commands.KeyPattern;
 import io.tenon.history.KeyTrace.Kept;
 import io.tenon.spi.history.KeyInterpreter;
@@ -19,16 +19,16 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Decides which keys an undo takes, and which of them are objects. Used by one thread. */
+/** Decides which keys a restore takes, and which of them are objects. Used by one thread. */
 final class UndoFilter {
-    private final UndoRequest.Filter filter;
+    private final RestoreRequest.Filter filter;
     private final Installations installations;
     private final RestoreOptions options;
     private final List<ByteString> prefixes;
     private final Set<String> unmatched = new LinkedHashSet<>();
 
     /** @throws io.tenon.api.RefusedException the filter needs an interpreter, and none runs */
-    UndoFilter(UndoRequest.Filter filter, Installations installations, RestoreOptions options) {
+    UndoFilter(RestoreRequest.Filter filter, Installations installations, RestoreOptions options) {
         this.filter = filter;
         this.installations = installations;
         this.options = options;
@@ -49,8 +49,31 @@ final class UndoFilter {
         return !filter.namespaces().isEmpty() || !filter.kinds().isEmpty() || !filter.releases().isEmpty();
     }
 
+    /** Whether the request has a filter, whose words are checked before the first write. */
+    boolean hasWords() {
+        return !filter.equals(RestoreRequest.Filter.ALL);
+    }
+
     boolean takesAll() {
-        return !isForObjects() && filter.prefixes().isEmpty() && options.selection().isEmpty();
+        return !hasWords() && options.selection().isEmpty() && options.namespace().isEmpty();
+    }
+
+    /** A namespace is below the prefix of its installation. The usual prefix stands for the default one. */
+    ByteString scope(ByteString prefix) {
+        if (options.namespace().isEmpty()) {
+            return prefix;
+        }
+        Optional<KeyInterpreter> named = installations.of(prefix);
+        if (named.isEmpty() && prefix.toStringUtf8().contains("/*/")) {
+            throw Refusal.of(StatusCode.NOT_FOUND, "no cluster of Kubernetes has the keys " + KeyPattern.word(prefix)).asException();
+        }
+        return named.filter(_ -> !named.equals(installations.interpreter())).map(KeyInterpreter::prefix)
+                .orElseGet(() -> installations.defaultPrefix(other -> "'restore " + other + "*/" + options.namespace().get() + "/'"));
+    }
+
+    /** Whether a key belongs to the one namespace that is rolled back, if there is one. */
+    boolean isInScope(KeyValue kv) {
+        return options.namespace().map(name -> installations.of(kv.getKey()).filter(known -> known.isInNamespace(kv, name)).isPresent()).orElse(true);
     }
 
     /** Each key that may match has one of these. */

@@ -2,11 +2,13 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.DeletedGroup.Undone;
+import io.tenon.api.history.RestoreCounts;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreOrigin;
 import io.tenon.api.history.RestoreResult;
+import io.tenon.commands.RestoreListing;
 import io.tenon.history.DeletedGroups.Group;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,8 +23,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Follows a restore, passes its events on, and finds out how far it has undone each recorded deletion. It holds the keys of objects, which a plan has in the
- * heap anyway, and other keys only until their outcome is known. Used once, by one thread.
+ * Follows a restore, passes its events on, and finds out which keys differ and how far each recorded deletion is undone. Used once, by one thread.
  */
 final class UndoneLines implements RestoreListener {
     private final GroupIndex index;
@@ -30,8 +31,10 @@ final class UndoneLines implements RestoreListener {
     private final Map<Long, Tally> tallies = new LinkedHashMap<>();
     private final Map<ByteString, List<Tally>> expected = new HashMap<>();
     private Optional<Tally> ofAllKeys = Optional.empty();
-    /** The objects that were reported as not restored. */
+    /** The keys that were reported as not restored. Only a span needs them, whose keys are in the heap anyway. */
     private final Set<ByteString> problems = new HashSet<>();
+    private final List<RestoreItem> differences = new ArrayList<>();
+    private boolean keepsProblems;
     private boolean isInexact;
 
     /** @param group as it was when the restore read it */
@@ -94,8 +97,31 @@ final class UndoneLines implements RestoreListener {
                         : Undone.PARTLY)).toList();
     }
 
-    boolean hasProblem(ByteString object) {
-        return problems.contains(object);
+    /** Makes {@link #hasProblem} work. Called before the first item. */
+    void expectSpan() {
+        keepsProblems = true;
+    }
+
+    boolean hasProblem(ByteString key) {
+        return problems.contains(key);
+    }
+
+    /** The first keys that do not end as asked. */
+    List<RestoreItem> differences() {
+        return List.copyOf(differences);
+    }
+
+    private void count(RestoreItem item) {
+        if (item.outcome() == Outcome.CONFLICT || item.outcome() == Outcome.DELETED_AGAIN) {
+            if (differences.size() < RestoreResult.MAX_DIFFERENCES) {
+                differences.add(RestoreListing.cut(item));
+            }
+            if (keepsProblems) {
+                problems.add(ByteString.copyFrom(item.key().toByteArray()));
+            }
+        }
+        ofAllKeys.ifPresent(tally -> tally.count(item));
+        expected.getOrDefault(item.key(), List.of()).forEach(tally -> tally.count(item));
     }
 
     @Override
@@ -110,18 +136,13 @@ final class UndoneLines implements RestoreListener {
 
     @Override
     public void onDifference(RestoreItem item) {
-        expected.getOrDefault(item.key(), List.of()).forEach(tally -> tally.count(item));
-        problems.add(item.key());
+        count(item);
         next.onDifference(item);
     }
 
     @Override
     public void onItem(RestoreItem item) {
-        if (!item.kind().isEmpty() && (item.outcome() == Outcome.CONFLICT || item.outcome() == Outcome.DELETED_AGAIN)) {
-            problems.add(ByteString.copyFrom(item.key().toByteArray()));
-        }
-        ofAllKeys.ifPresent(tally -> tally.count(item));
-        expected.getOrDefault(item.key(), List.of()).forEach(tally -> tally.count(item));
+        count(item);
         // Only an object can have a second item.
         if (item.kind().isEmpty()) {
             expected.remove(item.key());
@@ -136,7 +157,7 @@ final class UndoneLines implements RestoreListener {
     }
 
     @Override
-    public void onProgress(RestoreResult soFar) {
+    public void onProgress(RestoreCounts soFar) {
         next.onProgress(soFar);
     }
 
@@ -151,7 +172,7 @@ final class UndoneLines implements RestoreListener {
     }
 
     @Override
-    public void onWatch(RestoreResult written, Duration time) {
+    public void onWatch(RestoreCounts written, Duration time) {
         next.onWatch(written, time);
     }
 }

@@ -1,36 +1,38 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.history.RestoreItem;
+import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.spi.history.RestorePlan;
 import io.tenon.spi.history.RestorePlan.Role;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /**
  * A key as it should be again.
  *
- * @param deletedAgain whether a later value of the key was deleted, too: then the key stays absent
- * @param kind         of its object; empty for other keys
- * @param plan         present if an interpreter has decided to write it
+ * @param kind of its object; empty for other keys
+ * @param plan present if an interpreter has decided to write it, and for a deletion
+ * @param rule present unless an interpreter decides
  */
-record WantedKey(KeyValue kv, BooleanSupplier deletedAgain, String kind, Optional<RestorePlan.Write> plan) {
+record WantedKey(KeyValue kv, String kind, Optional<RestorePlan.Write> plan, Optional<PlainUndo.Rule> rule) {
     /** The size of the numbers and tags around a key and its value. */
     private static final int FRAME_BYTES = 64;
 
-    WantedKey(KeyValue kv, BooleanSupplier deletedAgain) {
-        this(kv, deletedAgain, "", Optional.empty());
-    }
-
-    /** A key that is restored whatever was deleted since. */
-    WantedKey(KeyValue kv) {
-        this(kv, () -> false);
+    WantedKey(KeyValue kv, String kind, PlainUndo.Rule rule) {
+        this(kv, kind, Optional.empty(), Optional.of(rule));
     }
 
     /** Reads the value. */
     WantedKey(RestorePlan.Write plan) {
         this(KeyValue.newBuilder().setKey(plan.item().key()).setValue(plan.role() == Role.REMOVED ? ByteString.EMPTY : plan.value().get()).build(),
-                () -> false, plan.item().kind(), Optional.of(plan));
+                plan.item().kind(), Optional.of(plan), Optional.empty());
+    }
+
+    /** A plain key that is deleted if the rule allows it. */
+    static WantedKey absent(ByteString key, PlainUndo.Rule rule) {
+        var plan = RestorePlan.Write.deletion(new RestoreItem(key, "", Outcome.OVERWRITE, "it is deleted, because it was created in the span"), 0);
+        return new WantedKey(KeyValue.newBuilder().setKey(key).build(), "", Optional.of(plan), Optional.of(rule));
     }
 
     ByteString key() {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.ChangeAuthors;
 import io.tenon.api.history.RestoreItem.Outcome;
-import io.tenon.api.history.UndoRequest.Revisions;
+import io.tenon.api.history.RestoreRequest.Revisions;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;

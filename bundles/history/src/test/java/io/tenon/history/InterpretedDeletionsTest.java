@@ -151,7 +151,7 @@ class InterpretedDeletionsTest {
             StringBuilder line = new StringBuilder(group.cause().map(DeletedGroups.Cause::title).orElse("routine"));
             try (UndeletedKeys keys = new UndeletedKeys(history, bin, recorder.index(), group)) {
                 for (var key = keys.next(); key.isPresent(); key = keys.next()) {
-                    line.append(' ').append(key.get().key().toStringUtf8());
+                    line.append(' ').append(key.get().kv().getKey().toStringUtf8());
                 }
             }
             lines.add(line.toString());

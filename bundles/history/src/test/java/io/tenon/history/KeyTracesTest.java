@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.tenon.api.RefusedException;
 import io.tenon.api.history.RestoreItem.Outcome;
-import io.tenon.api.history.UndoRequest.Revisions;
+import io.tenon.api.history.RestoreRequest.Revisions;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.nio.file.Path;
 import java.util.Optional;

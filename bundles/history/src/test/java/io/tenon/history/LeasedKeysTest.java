@@ -3,16 +3,13 @@ package io.tenon.history;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.tenon.api.history.RestoreCounts;
 import io.tenon.api.history.RestoreItem;
-import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreOptions.Leased;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
-import io.tenon.api.history.RestoreResult;
-import io.tenon.history.KeyRestorer.Existing;
 import io.tenon.history.LoggedKeyspace.Fate;
-import io.tenon.spi.history.RestorePlan;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,14 +34,15 @@ class LeasedKeysTest {
     }
 
     private static WantedKey old(long lease) {
-        return new WantedKey(KeyValue.newBuilder().setKey(copyFromUtf8(LOCK)).setValue(copyFromUtf8("old")).setLease(lease).build());
+        KeyValue kv = KeyValue.newBuilder().setKey(copyFromUtf8(LOCK)).setValue(copyFromUtf8("old")).setLease(lease).build();
+        return new WantedKey(kv, "", _ -> new PlainUndo.Write(KeyTrace.Kept.of(kv)));
     }
 
     private void restore(WantedKey key, Mode mode, Leased leased) throws InterruptedException {
-        var settings = new KeyRestorer.Settings(mode, Leaseless.RESTORE_WITHOUT_LEASE, leased, Existing.REPLACE, _ -> false, (_, _) -> false);
+        var settings = new KeyRestorer.Settings(mode, Leaseless.RESTORE_WITHOUT_LEASE, leased, _ -> false, (_, _) -> false);
         KeyRestorer restorer = new KeyRestorer(keyspace.node(), settings, new RestoreListener() {
             @Override
-            public void onProgress(RestoreResult soFar) {
+            public void onProgress(RestoreCounts soFar) {
                 // The items tell more.
             }
 
@@ -97,8 +95,8 @@ class LeasedKeysTest {
 
     @Test
     void heldKeyIsNotDeleted() throws Exception {
-        long revision = keyspace.put(LOCK, "new", NEW_LEADER);
-        assertLeftAlone(new WantedKey(RestorePlan.Write.deletion(new RestoreItem(copyFromUtf8(LOCK), "", Outcome.OVERWRITE, ""), revision)));
+        keyspace.put(LOCK, "new", NEW_LEADER);
+        assertLeftAlone(WantedKey.absent(copyFromUtf8(LOCK), _ -> new PlainUndo.Delete()));
     }
 
     @Test
@@ -113,15 +111,12 @@ class LeasedKeysTest {
             keyspace.put(LOCK, "free", NEW_LEADER);
             return Fate.ANSWERED;
         };
-        long seen = keyspace.put(LOCK, "free");
-        RestoreItem item = new RestoreItem(copyFromUtf8(LOCK), "", Outcome.OVERWRITE, "");
-        assertLeftAlone(new WantedKey(new RestorePlan.Write(item, () -> copyFromUtf8("old"), seen, Optional.empty(), RestorePlan.Role.TRANSIENT)
-                .replannedBy(_ -> new RestorePlan.Replanned(item, Optional.of(copyFromUtf8("old"))))));
+        assertLeftAlone(old(0));
     }
 
     @Test
     void objectIsWrittenWithItsLivingLease() throws Exception {
-        restore(new WantedKey(old(OLD_LEADER).kv(), () -> false, "Event", Optional.empty()), Mode.WRITE, Leased.LEAVE);
+        restore(new WantedKey(old(OLD_LEADER).kv(), "Event", old(OLD_LEADER).rule().orElseThrow()), Mode.WRITE, Leased.LEAVE);
         assertEquals(Optional.of("old"), keyspace.value(LOCK));
     }
 

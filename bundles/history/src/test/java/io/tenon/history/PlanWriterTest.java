@@ -5,14 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.history.RestoreCounts;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreOptions.Leased;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
-import io.tenon.api.history.RestoreResult;
-import io.tenon.history.KeyRestorer.Existing;
 import io.tenon.history.LoggedKeyspace.Fate;
 import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.RestorePlan;
@@ -60,9 +59,9 @@ class PlanWriterTest {
 
     private PlanWriter writer(Optional<KeyInterpreter> interpreter, Mode mode) throws InterruptedException {
         return new PlanWriter(keyspace.node(), new Installations(interpreter, Set.of()),
-                new PlanWriter.Manner(mode, Leaseless.LEAVE_OUT, Leased.LEAVE, Existing.KEEP, Duration.ofMillis(1)), new RestoreListener() {
+                new PlanWriter.Manner(mode, Leaseless.LEAVE_OUT, Leased.LEAVE, Duration.ofMillis(1)), new RestoreListener() {
             @Override
-            public void onProgress(RestoreResult soFar) {
+            public void onProgress(RestoreCounts soFar) {
                 // The items tell more.
             }
 
@@ -122,7 +121,8 @@ class PlanWriterTest {
     private void addUnplanned(Optional<KeyInterpreter> interpreter, String... values) throws InterruptedException {
         KeyRestorer keys = writer(interpreter, Mode.WRITE).keys();
         for (String value : values) {
-            keys.add(new WantedKey(KeyValue.newBuilder().setKey(copyFromUtf8(value)).setValue(copyFromUtf8(value)).build()));
+            KeyValue kv = KeyValue.newBuilder().setKey(copyFromUtf8(value)).setValue(copyFromUtf8(value)).build();
+            keys.add(new WantedKey(kv, "", present -> PlainUndo.ofDeleted(KeyTrace.Kept.of(kv), present, () -> false)));
         }
         keys.awaitAll();
     }
@@ -325,7 +325,7 @@ class PlanWriterTest {
         List.of("replaced", "lost", "derived").forEach(keyspace::delete);
         List.of("stays", "replaced", "derived").forEach(key -> keyspace.put(key, "new"));
         keyspace.put("reverted", "bad");
-        writer.watch(writer.keys().result(0, List.of()));
+        writer.watch(writer.keys().counts(0, List.of()));
         assertEquals(List.of("DELETED_AGAIN replaced", "CONFLICT reverted", "DELETED_AGAIN lost"), items);
     }
 

@@ -37,8 +37,9 @@ class UndeletedKeysTest {
     private List<String> wanted() throws IOException {
         List<String> wanted = new ArrayList<>();
         try (UndeletedKeys keys = keysOfFirstDeletion()) {
-            for (Optional<WantedKey> key = keys.next(); key.isPresent(); key = keys.next()) {
-                wanted.add(key.get().key().toStringUtf8() + " " + (key.get().deletedAgain().getAsBoolean() ? "again" : key.get().value().toStringUtf8()));
+            for (Optional<PastKey> key = keys.next(); key.isPresent(); key = keys.next()) {
+                wanted.add(key.get().kv().getKey().toStringUtf8() + " "
+                        + (key.get().deletedAgain().getAsBoolean() ? "again" : key.get().kv().getValue().toStringUtf8()));
             }
             assertEquals(0, keys.gone());
         }
@@ -69,7 +70,7 @@ class UndeletedKeysTest {
     void deletionDuringTheRestoreIsNoticed() throws IOException {
         member.delete("admin", "/u/alice", "/u/bob");
         try (UndeletedKeys keys = keysOfFirstDeletion()) {
-            WantedKey alice = keys.next().orElseThrow();
+            PastKey alice = keys.next().orElseThrow();
             assertFalse(alice.deletedAgain().getAsBoolean());
             member.delete("reader", "/u/alice");
             assertTrue(alice.deletedAgain().getAsBoolean());

@@ -3,7 +3,7 @@ package io.tenon.kubernetes;
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.RestoreItem;
-import io.tenon.api.history.UndoRequest;
+import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.kv.KeyPrefix;
 import io.tenon.kubernetes.object.HelmRecord;
 import io.tenon.kubernetes.object.MalformedObjectException;
@@ -176,7 +176,7 @@ public final class KubernetesInterpreter implements KeyInterpreter {
 
     @Override
     public RestorePlan planUndo(UndoTask task, KeyReader now) {
-        return task.created() == UndoRequest.Created.DELETE ? new CreatedObjects(task, now).plan(others -> planUndo(others, now))
+        return task.created() == RestoreRequest.Created.DELETE ? new CreatedObjects(task, now).plan(others -> planUndo(others, now))
                 : new HelmReleases(now).planUndo(task, others -> new RestorePlanner(others, now).plan());
     }
 

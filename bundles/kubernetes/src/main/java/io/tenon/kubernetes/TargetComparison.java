@@ -3,7 +3,7 @@ package io.tenon.kubernetes;
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
-import io.tenon.api.history.UndoRequest;
+import io.tenon.api.history.RestoreRequest;
 import io.tenon.kubernetes.object.Fields;
 import io.tenon.kubernetes.object.HelmRecord;
 import io.tenon.kubernetes.object.MalformedObjectException;
@@ -74,7 +74,7 @@ final class TargetComparison {
                     "it still sends traffic to the pods of a selector that its Service no longer has; delete it with kubectl"));
         }
         if (changed.before().isEmpty()) {
-            return task.created() == UndoRequest.Created.DELETE && CreatedObjects.isUsers(changed, keys)
+            return task.created() == RestoreRequest.Created.DELETE && CreatedObjects.isUsers(changed, keys)
                     ? Optional.of(new RestoreItem(changed.key(), changed.kind(), Outcome.CONFLICT, "it did not exist at the start of the span"))
                     : Optional.empty();
         }

@@ -12,7 +12,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.RefusedException;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
-import io.tenon.api.history.UndoRequest;
+import io.tenon.api.history.RestoreRequest;
 import io.tenon.kubernetes.object.Fields;
 import io.tenon.spi.history.RestorePlan;
 import io.tenon.spi.history.RestorePlan.Version;
@@ -207,7 +207,7 @@ class UndoPromiseTest {
         changed("namespaces/new", "", object("Namespace", "n", "", ""));
         changed(SET, "", set(1));
         cluster.put(CLAIM, claim(ownedBy("apps/v1", "StatefulSet", "db", "s")));
-        RestorePlan plan = interpreter.planUndo(new UndoTask(1, keys, UndoRequest.Created.DELETE), cluster);
+        RestorePlan plan = interpreter.planUndo(new UndoTask(1, keys, RestoreRequest.Created.DELETE), cluster);
         assertEquals(List.of("OVERWRITE c"), names(writes(plan).stream().filter(write -> write.role() == RestorePlan.Role.REMOVED).map(Write::item)));
         assertEquals(List.of("CONFLICT password", "CONFLICT block", "CONFLICT guarded", "CONFLICT new", "CONFLICT db"), names(plan.kept().stream()));
     }
@@ -325,7 +325,7 @@ class UndoPromiseTest {
     @Test
     void createdServiceWithANodePortIsLeftToKubectl() {
         changed("services/specs/default/web", "", object("Service", "w", "", "'spec':{'ports':[{'nodePort':30055}]}"));
-        assertEquals(List.of("CONFLICT web"), names(interpreter.planUndo(new UndoTask(1, keys, UndoRequest.Created.DELETE), cluster).kept().stream()));
+        assertEquals(List.of("CONFLICT web"), names(interpreter.planUndo(new UndoTask(1, keys, RestoreRequest.Created.DELETE), cluster).kept().stream()));
     }
 
     @Test

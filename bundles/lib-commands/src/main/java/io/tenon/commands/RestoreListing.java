@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 
 /** Keeps one page of the items of a restore and the totals of all, in bounded memory. Used by one thread. */
 public final class RestoreListing {
-    /** Of the items on a page, and of the problems. */
+    /** Of the items on a page. */
     public static final int MAX_ITEMS = 10_000;
     /** A longer key is cut in a listing. */
     public static final int MAX_KEY_BYTES = 512;
@@ -27,7 +27,6 @@ public final class RestoreListing {
     private final Map<Outcome, Long> outcomes = new EnumMap<>(Outcome.class);
     private final Map<String, Long> kinds = new LinkedHashMap<>();
     private final List<RestoreItem> page = new ArrayList<>();
-    private final List<RestoreItem> problems = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private long matching;
     private boolean isWatching;
@@ -52,16 +51,13 @@ public final class RestoreListing {
         if (written && !item.kind().isEmpty() && (kinds.size() < MAX_KINDS || kinds.containsKey(item.kind()))) {
             kinds.merge(item.kind(), 1L, Long::sum);
         }
-        if ((item.outcome() == Outcome.CONFLICT || item.outcome() == Outcome.DELETED_AGAIN) && problems.size() < MAX_ITEMS) {
-            problems.add(cut(item));
-        }
         if (filter.test(item) && matching++ >= offset && page.size() < limit) {
             page.add(cut(item));
         }
     }
 
-    /** The key is copied, because a part of a row would keep the row in memory. */
-    private static RestoreItem cut(RestoreItem item) {
+    /** The item with at most {@link #MAX_KEY_BYTES} of its key. That is copied, because a part of a row would keep the row in memory. */
+    public static RestoreItem cut(RestoreItem item) {
         byte[] key = item.key().substring(0, Math.min(item.key().size(), MAX_KEY_BYTES)).toByteArray();
         return new RestoreItem(ByteString.copyFrom(key), item.kind(), item.outcome(), item.reason(), item.detail());
     }
@@ -101,11 +97,6 @@ public final class RestoreListing {
     /** The chosen items. */
     public List<RestoreItem> page() {
         return List.copyOf(page);
-    }
-
-    /** Conflicts and keys that were deleted again, whatever the filter is. */
-    public List<RestoreItem> problems() {
-        return List.copyOf(problems);
     }
 
     /** Sentences about the restore as a whole. */

@@ -54,7 +54,8 @@ public final class Lineage {
     public RecoveredState deleted(HistoryArchive.Deletion deletion) throws IOException {
         Optional<BranchPoint> branch = branchFor(new RecoveryPoint.Revision(deletion.firstRevision() - 1))
                 .filter(found -> deletion.lastRevision() <= found.revision());
-        return branch.isPresent() ? parent(branch.get()).deleted(deletion) : own.deleted(deletion);
+        return branch.isEmpty() ? own.deleted(deletion) : parent(branch.get()).deleted(new HistoryArchive.Deletion(deletion.firstRevision(),
+                deletion.lastRevision(), Math.min(deletion.endRevision(), branch.get().revision()), deletion.members()));
     }
 
     /** As {@link Recovery#stateAt}. The states of an earlier timeline after the branch are refused: they may be those of another cluster. */

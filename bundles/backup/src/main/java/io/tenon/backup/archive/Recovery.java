@@ -144,11 +144,10 @@ public final class Recovery {
         }
     }
 
-    /** The values before a deletion. The changes up to the next base are read, too, to find keys that were deleted again. */
+    /** The values before a deletion. The later changes are read, too, to find keys that were deleted again. */
     public RecoveredState deleted(HistoryArchive.Deletion deletion) throws IOException {
         ChainFinder finder = new ChainFinder(timeline, progress);
-        RecoveryPoint end = finder.bases().stream().filter(later -> later.revision() >= deletion.lastRevision()).findFirst()
-                .<RecoveryPoint>map(later -> new RecoveryPoint.Revision(later.revision())).orElseGet(RecoveryPoint.Newest::new);
+        RecoveryPoint end = new RecoveryPoint.Revision(deletion.endRevision());
         Rows rows = new Rows(RowIndex.Choice.DELETED, row -> {
             if (!row.isTombstone()) {
                 return Optional.of(RowIndex.Role.PUT).filter(_ -> row.revision() <= deletion.lastRevision());

@@ -174,7 +174,8 @@ class DamagedObjectsTest {
             Files.write(backup.file(backup.changes(index, 300).name()), new byte[3]);
             Map<ByteString, KeyValue> deleted = cluster.keys(index - 1);
             deleted.keySet().removeAll(cluster.keys(index).keySet());
-            try (RecoveredState state = backup.recovery().deleted(new HistoryArchive.Deletion(cluster.revision(index), cluster.revision(index), (_, _) -> true))) {
+            var deletion = new HistoryArchive.Deletion(cluster.revision(index), cluster.revision(index), cluster.revision(300), (_, _) -> true);
+            try (RecoveredState state = backup.recovery().deleted(deletion)) {
                 assertEquals(deleted, ModelBackup.keys(state));
                 assertEquals(2, state.warnings().size());
             }

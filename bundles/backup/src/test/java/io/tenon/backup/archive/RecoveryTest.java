@@ -18,10 +18,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -295,12 +297,43 @@ class RecoveryTest {
             deleted.keySet().removeAll(cluster.keys(index).keySet());
             if (!deleted.isEmpty()) {
                 long revision = cluster.revision(index);
-                try (RecoveredState state = backup.recovery().deleted(new HistoryArchive.Deletion(revision, revision, (_, _) -> true))) {
+                try (RecoveredState state = backup.recovery().deleted(new HistoryArchive.Deletion(revision, revision, revision, (_, _) -> true))) {
                     assertEquals(deleted, ModelBackup.keys(state));
                 }
                 checked++;
             }
         }
         assertTrue(checked > 10);
+    }
+
+    @Test
+    void deletionAfterTheNextBaseIsFound() throws IOException {
+        long index = 11;
+        while (deletedIn(index).isEmpty()) {
+            index++;
+        }
+        backup.base(10);
+        backup.changes(10, index);
+        backup.base(index);
+        backup.changes(index, 300);
+        Set<ByteString> again = new HashSet<>();
+        for (long later = index + 1; later <= 300; later++) {
+            again.addAll(deletedIn(later));
+        }
+        again.retainAll(deletedIn(index));
+        assertFalse(again.isEmpty());
+        var deletion = new HistoryArchive.Deletion(cluster.revision(index), cluster.revision(index), cluster.revision(300), (_, _) -> true);
+        try (RecoveredState state = backup.recovery().deleted(deletion); RecoveredState.Keys keys = state.keys()) {
+            for (Optional<RecoveredState.Key> key = keys.next(); key.isPresent(); key = keys.next()) {
+                assertEquals(again.contains(KeyValue.parseFrom(key.get().kv()).getKey()), key.get().deletedAgain());
+            }
+            assertEquals(cluster.revision(300), state.point().revision());
+        }
+    }
+
+    private Set<ByteString> deletedIn(long index) throws IOException {
+        Set<ByteString> keys = new HashSet<>(cluster.keys(index - 1).keySet());
+        keys.removeAll(cluster.keys(index).keySet());
+        return keys;
     }
 }

@@ -6,6 +6,7 @@ import io.tenon.api.RefusedException;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.RestoreCounts;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreOptions;
@@ -14,8 +15,6 @@ import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
-import io.tenon.api.history.UndoRequest;
-import io.tenon.api.history.UndoResult;
 import io.tenon.api.kv.KeyPrefix;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.commands.KeySelection;
@@ -58,7 +57,7 @@ public final class Undeletions {
     private final StoredKeys keys;
 
     /** @param watchSeconds above 0 when all keys are written, and the objects among them are watched */
-    record Progress(boolean done, RestoreResult result, long watchSeconds) {
+    record Progress(boolean done, RestoreCounts result, long watchSeconds) {
     }
 
     /** @param reading how far the backup is read */
@@ -71,8 +70,8 @@ public final class Undeletions {
      * @param complete        whether every key ends as asked, or would
      * @param revisions       those of a span of time, with which a write repeats its preview
      */
-    record End(boolean done, RestoreResult result, Map<String, Long> kinds, List<String> notes, long listed, List<RestoreItem> items,
-               List<RestoreItem> problems, long inexactRevision, boolean complete, List<String> unknown, Optional<UndoRequest.Revisions> revisions,
+    record End(boolean done, RestoreCounts result, Map<String, Long> kinds, List<String> notes, long listed, List<RestoreItem> items,
+               List<RestoreItem> problems, long inexactRevision, boolean complete, List<String> unknown, Optional<RestoreRequest.Revisions> revisions,
                List<String> risks, List<Diff> diffs, long overwritten) {
     }
 
@@ -87,25 +86,23 @@ public final class Undeletions {
 
     /** Restores the keys of one recorded deletion. */
     public void run(Exchange exchange, Mode mode) throws InterruptedException {
-        var request = new RestoreRequest(new RestoreRequest.Deleted(exchange.number("number")), mode, leaseless(exchange));
+        var request = new RestoreRequest(new RestoreRequest.Lines(List.of(exchange.number("number"))), RestoreRequest.Filter.ALL, mode, leaseless(exchange),
+                RestoreRequest.Created.KEEP);
         OptionalLong inexactRevision = LongStream.of(exchange.number("inexactRevision", 0)).filter(revision -> revision > 0).findFirst();
         Listener listener = new Listener(exchange, _ -> { }, _ -> { }); // scripts expect a result in every line of this route
-        listener.end(new UndoResult(recovery.restore(request, options(exchange, inexactRevision), listener), Optional.empty(), List.of()));
+        listener.end(recovery.restore(request, options(exchange, inexactRevision), listener));
     }
 
     /** Undoes a span, or several recorded deletions, by one plan. */
     public void undo(Exchange exchange, Mode mode) throws InterruptedException {
-        var filter = new UndoRequest.Filter(lines(exchange, "namespace"), lines(exchange, "kind"), lines(exchange, "release"),
-                lines(exchange, "prefix").stream().map(KeyText::parse).toList());
-        var request = new UndoRequest(target(exchange), filter, mode, leaseless(exchange),
-                exchange.text("deleteCreated").equals("true") ? UndoRequest.Created.DELETE : UndoRequest.Created.KEEP);
-        Listener listener = new Listener(exchange, progress -> send(exchange, new Reading(false, progress)), _ -> { });
-        RestoreOptions options = options(exchange, OptionalLong.empty());
-        String client = exchange.text("by");
-        listener.end(client.isEmpty() ? recovery.undo(request, options, listener) : recovery.undoBy(client, request, options, listener));
+        var filter = new RestoreRequest.Filter(lines(exchange, "namespace"), lines(exchange, "kind"), lines(exchange, "release"),
+                lines(exchange, "prefix").stream().map(KeyText::parse).toList(), Optional.of(exchange.text("by")).filter(client -> !client.isEmpty()));
+        var request = new RestoreRequest(target(exchange), filter, mode, leaseless(exchange),
+                exchange.text("deleteCreated").equals("true") ? RestoreRequest.Created.DELETE : RestoreRequest.Created.KEEP);
+        undo(exchange, request, _ -> { });
     }
 
-    private UndoRequest.Target target(Exchange exchange) throws InterruptedException {
+    private RestoreRequest.Target target(Exchange exchange) throws InterruptedException {
         List<String> given = Stream.of("since", "firstRevision", "numbers").filter(name -> !exchange.text(name).isEmpty()).toList();
         Optional<Instant> until = Optional.of(exchange.time("until", Instant.MAX)).filter(_ -> !exchange.text("until").isEmpty());
         if (given.size() != 1 || until.isPresent() && !given.contains("since")) {
@@ -113,16 +110,16 @@ public final class Undeletions {
         }
         if (given.contains("numbers")) {
             recovery.awaitDeletions(); // a range has the newest lines, too; the undo repeats the warning
-            return new UndoRequest.Lines(DeletionNumbers.parse(exchange.text("numbers"), recovery.deleted()));
+            return new RestoreRequest.Lines(DeletionNumbers.parse(exchange.text("numbers"), recovery.deleted()));
         }
-        return given.contains("since") ? new UndoRequest.Span(exchange.time("since", Instant.MAX), until)
-                : new UndoRequest.Revisions(exchange.number("firstRevision"), exchange.number("lastRevision"));
+        return given.contains("since") ? new RestoreRequest.Span(exchange.time("since", Instant.MAX), until)
+                : new RestoreRequest.Revisions(exchange.number("firstRevision"), exchange.number("lastRevision"));
     }
 
     /** Gives one key an earlier version, with the checks of an undo. */
     public void revert(Exchange exchange, Mode mode) throws InterruptedException {
-        var version = new UndoRequest.Version(exchange.key("key"), exchange.number("revision"));
-        var request = new UndoRequest(version, UndoRequest.Filter.ALL, mode, leaseless(exchange), UndoRequest.Created.KEEP);
+        var version = new RestoreRequest.Version(exchange.key("key"), exchange.number("revision"));
+        var request = new RestoreRequest(version, RestoreRequest.Filter.ALL, mode, leaseless(exchange), RestoreRequest.Created.KEEP);
         if (exchange.caller().isRoot()) {
             undo(exchange, request, _ -> { });
         } else {
@@ -132,7 +129,7 @@ public final class Undeletions {
     }
 
     /** The undo may have waited for another one for minutes. It names its source after that, and before it plans or writes. */
-    private void admitAgain(Exchange exchange, UndoRequest.Version version, RestoreOrigin origin) {
+    private void admitAgain(Exchange exchange, RestoreRequest.Version version, RestoreOrigin origin) {
         if (origin.kind() != RestoreOrigin.Kind.HISTORY) {
             throw new ApiException(HttpStatus.FORBIDDEN_403, "this version has been compacted, so only the role root can restore it");
         }
@@ -148,7 +145,7 @@ public final class Undeletions {
      * An undo has the rights of the node's owner. Its plan reads and names other objects, and may write one, such as the address of a Service. So a user needs
      * the permissions for all keys of the first folder, and cannot get a version from the recycle bin or the backup.
      */
-    private void admitUser(Exchange exchange, UndoRequest.Version version) throws InterruptedException {
+    private void admitUser(Exchange exchange, RestoreRequest.Version version) throws InterruptedException {
         ByteString folder = firstFolder(version.key());
         ByteString first = KeyPrefix.first(folder);
         ByteString end = KeyPrefix.end(folder);
@@ -174,9 +171,9 @@ public final class Undeletions {
         return key.substring(0, IntStream.range(1, key.size()).filter(at -> key.byteAt(at) == '/').map(at -> at + 1).findFirst().orElse(key.size()));
     }
 
-    private void undo(Exchange exchange, UndoRequest request, Consumer<RestoreOrigin> originCheck) throws InterruptedException {
+    private void undo(Exchange exchange, RestoreRequest request, Consumer<RestoreOrigin> originCheck) throws InterruptedException {
         Listener listener = new Listener(exchange, progress -> send(exchange, new Reading(false, progress)), originCheck);
-        listener.end(recovery.undo(request, options(exchange, OptionalLong.empty()), listener));
+        listener.end(recovery.restore(request, options(exchange, OptionalLong.empty()), listener));
     }
 
     private static Leaseless leaseless(Exchange exchange) {
@@ -231,7 +228,7 @@ public final class Undeletions {
         }
 
         @Override
-        public void onProgress(RestoreResult soFar) {
+        public void onProgress(RestoreCounts soFar) {
             onWatch(soFar, Duration.ZERO);
         }
 
@@ -271,15 +268,13 @@ public final class Undeletions {
         }
 
         @Override
-        public void onWatch(RestoreResult written, Duration time) {
+        public void onWatch(RestoreCounts written, Duration time) {
             send(exchange, new Progress(false, written, time.toSeconds()));
         }
 
-        void end(UndoResult undone) {
-            RestoreResult result = undone.keys();
-            boolean complete = listing.problems().isEmpty() && undone.unknown().isEmpty() && result.gone() == 0 && result.tooLarge() == 0;
-            send(exchange, new End(true, result, listing.kinds(), listing.notes(), listing.matching(), listing.page(), listing.problems(), inexactRevision,
-                    complete, undone.unknown(), undone.revisions(), risks, diffs, listing.count(RestoreItem.Outcome.OVERWRITE)));
+        void end(RestoreResult result) {
+            send(exchange, new End(true, result.counts(), listing.kinds(), listing.notes(), listing.matching(), listing.page(), result.differences(),
+                    inexactRevision, result.isComplete(), result.unknown(), result.revisions(), risks, diffs, listing.count(RestoreItem.Outcome.OVERWRITE)));
         }
     }
 }

@@ -11,11 +11,11 @@ import io.tenon.api.auth.Admission;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.auth.Gate;
 import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.RestoreCounts;
 import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreOrigin;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
-import io.tenon.api.history.UndoResult;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.kv.RangeResult;
 import io.tenon.api.request.RequestMemory;
@@ -86,7 +86,7 @@ class RevertRightsTest {
         whileUndoWaits.run();
         ((RestoreListener) arguments[2]).onOrigin(RestoreOrigin.exact(source));
         isWritten = true;
-        return new UndoResult(new RestoreResult(1, 1, 0, 0, 0, 0, 0, 0, 0, 0, List.of()), Optional.empty(), List.of());
+        return new RestoreResult(List.of(), List.of(), new RestoreCounts(1, 1, 0, 0, 0, 0, 0, 0, 0, 0, List.of()), Optional.empty());
     }
 
     private String revert() throws IOException {

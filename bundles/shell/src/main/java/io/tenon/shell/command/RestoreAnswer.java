@@ -1,12 +1,12 @@
 package io.tenon.shell.command;
 
+import io.tenon.api.history.RestoreCounts;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.RestoreOrigin;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
-import io.tenon.api.history.UndoResult;
 import io.tenon.commands.RestoreListing;
 import io.tenon.shell.text.AmountFormat;
 import io.tenon.shell.text.Cell;
@@ -23,12 +23,7 @@ import java.util.stream.Stream;
 /** The answer of {@code undo}, {@code undelete} and {@code restore}. */
 record RestoreAnswer(Kind request, RestoreResult result, RestoreListing listing, Times times, Optional<RestoreOrigin> origin, RestoreFindings findings) {
 
-    /** @param undo present for the command {@code undo} */
-    record Kind(Mode mode, Leaseless leaseless, Optional<UndoResult> undo) {
-
-        List<String> unknown() {
-            return undo.map(UndoResult::unknown).orElse(List.of());
-        }
+    record Kind(Mode mode, Leaseless leaseless) {
     }
 
     /** @param watched how long the written objects were watched afterwards */
@@ -61,14 +56,14 @@ record RestoreAnswer(Kind request, RestoreResult result, RestoreListing listing,
             lists.table("items", table(listing.page().stream().filter(item -> page.isPresent() || item.outcome() != Outcome.CONFLICT).toList()), "");
             more(page).ifPresent(lists::remark);
         }
-        Report end = new Report().table("problems", table(page.isPresent() && !isWritten() ? List.of() : listing.problems()), "");
-        request.unknown().forEach(sentence -> end.remark("INCOMPLETE: " + sentence));
+        Report end = new Report().table("problems", table(page.isPresent() && !isWritten() ? List.of() : result.differences()), "");
+        result.unknown().forEach(sentence -> end.remark("INCOMPLETE: " + sentence));
         // A relative time would mean a later span by now.
-        boolean isWrittenSpan = isWritten() && request.undo.flatMap(UndoResult::revisions).isPresent();
-        if (isWrittenSpan && listing.problems().stream().anyMatch(problem -> problem.detail() == RestoreItem.Detail.NEEDS_LONGER_SPAN)) {
+        boolean isWrittenSpan = isWritten() && result.revisions().isPresent();
+        if (isWrittenSpan && result.differences().stream().anyMatch(problem -> problem.detail() == RestoreItem.Detail.NEEDS_LONGER_SPAN)) {
             end.remark("a change after the span needs a longer one, which takes all later changes too; this is its preview:  "
                     + command.replaceFirst("(\\d+)-\\d+", "$1-now").replace(" --delete-created", ""));
-        } else if (isWrittenSpan && !(listing.problems().isEmpty() && request.unknown().isEmpty())) {
+        } else if (isWrittenSpan && !result.isComplete()) {
             end.remark("after you have removed the causes, this repeats the same span:  " + command + " " + RestoreRun.YES);
         }
         lastLine(command).ifPresent(end::remark);
@@ -80,16 +75,15 @@ record RestoreAnswer(Kind request, RestoreResult result, RestoreListing listing,
     }
 
     private String headline() {
-        if (result.restored() == 0) {
-            return leftOut() + result.gone() + findings.differences() == 0 && request.unknown().isEmpty()
-                    ? "there is nothing to restore" : "nothing can be restored";
+        if (result.counts().restored() == 0) {
+            return result.isComplete() ? "there is nothing to restore" : "nothing can be restored";
         }
-        return restored() + ", " + AmountFormat.bytes(result.bytes())
+        return restored() + ", " + AmountFormat.bytes(result.counts().bytes())
                 + (isWritten() ? ": " + done() + " in " + AmountFormat.seconds(times.took) : " will be " + done());
     }
 
     private String done() {
-        return findings.deletions() == 0 ? "restored" : findings.deletions() == result.restored() ? "deleted" : "restored or deleted";
+        return findings.deletions() == 0 ? "restored" : findings.deletions() == result.counts().restored() ? "deleted" : "restored or deleted";
     }
 
     /** The conflicts that were not written. */
@@ -103,7 +97,8 @@ record RestoreAnswer(Kind request, RestoreResult result, RestoreListing listing,
     }
 
     private String restored() {
-        return amount(result.restored(), listing.kinds().values().stream().mapToLong(Long::longValue).sum() == result.restored() ? "object" : "key");
+        long count = result.counts().restored();
+        return amount(count, listing.kinds().values().stream().mapToLong(Long::longValue).sum() == count ? "object" : "key");
     }
 
     private static String amount(long count, String noun) {
@@ -128,13 +123,13 @@ record RestoreAnswer(Kind request, RestoreResult result, RestoreListing listing,
 
     private Optional<String> lastLine(String command) {
         if (!isWritten()) {
-            return result.restored() == 0 ? Optional.empty() : Optional.of("nothing was changed yet; run:  " + command
+            return result.counts().restored() == 0 ? Optional.empty() : Optional.of("nothing was changed yet; run:  " + command
                     + inexactRevision().map(revision -> " " + RestoreRun.INEXACT + " " + revision).orElse("") + " " + RestoreRun.YES);
         }
-        long lacking = leftOut() + result.gone();
+        long lacking = leftOut() + result.counts().gone();
         String written = restored() + " " + done() + (lacking == 0 ? "" : ", but NOT " + AmountFormat.count(lacking) + (lacking == 1 ? " other" : " others"));
         return times.watched.map(watched -> written + "; " + watched.toSeconds() + " s later " + afterWatch())
-                .or(() -> Optional.of(written).filter(_ -> lacking > 0 && result.restored() > 0));
+                .or(() -> Optional.of(written).filter(_ -> lacking > 0 && result.counts().restored() > 0));
     }
 
     private String afterWatch() {
@@ -148,7 +143,7 @@ record RestoreAnswer(Kind request, RestoreResult result, RestoreListing listing,
             parts.add(AmountFormat.count(changed) + " of them " + (changed == 1 ? "was" : "were") + " changed again");
         }
         if (parts.isEmpty()) {
-            return leftOut() + result.gone() + findings.deletions() == 0 ? "all of them are still there" : "the restored ones are still there";
+            return leftOut() + result.counts().gone() + findings.deletions() == 0 ? "all of them are still there" : "the restored ones are still there";
         }
         return String.join(", and ", parts);
     }
@@ -171,18 +166,14 @@ record RestoreAnswer(Kind request, RestoreResult result, RestoreListing listing,
         List<String> lines = new ArrayList<>();
         add(lines, listing.count(Outcome.OVERWRITE) - findings.deletions(), "of these replace another value");
         add(lines, findings.deletions(), "of these are deleted");
-        add(lines, result.withLease(), "of these with their lease");
+        add(lines, result.counts().withLease(), "of these with their lease");
         add(lines, leftOut(), "left out because of a conflict");
-        add(lines, result.same(), "not changed, because they exist with this value");
-        add(lines, result.changed(), request.undo.isPresent() ? "left as they are on purpose; --show skip says why"
-                : "not changed, because they exist with another value");
-        add(lines, result.deletedAgain(), "left out, because they were written and deleted again since; 'deleted' lists the later deletion");
-        add(lines, result.leaseEnded(), request.leaseless() == Leaseless.LEAVE_OUT
-                ? "left out, because their lease has ended; " + RestoreRun.WITHOUT_LEASE + " restores them, too"
-                : "of these without their lease, which has ended");
-        add(lines, result.gone(), "have no value on this member any more; try the same on another one");
-        add(lines, result.tooLarge(), "left out, because they do not fit into a transaction; a larger --max-request-bytes helps");
-        result.warnings().forEach(warning -> lines.add("warning: " + warning));
+        add(lines, result.counts().same(), "not changed, because they exist with this value");
+        add(lines, result.counts().changed() - findings.otherValues(), "left as they are on purpose; --show skip says why");
+        if (request.leaseless() == Leaseless.RESTORE_WITHOUT_LEASE) {
+            add(lines, result.counts().leaseEnded(), "restored without their lease, which has ended");
+        }
+        result.counts().warnings().forEach(warning -> lines.add("warning: " + warning));
         return lines;
     }
 
@@ -195,15 +186,15 @@ record RestoreAnswer(Kind request, RestoreResult result, RestoreListing listing,
     String json() {
         Table kinds = Table.of("kind", "count");
         listing.kinds().forEach((kind, count) -> kinds.row(Cell.of(kind), Cell.count(count)));
-        Report report = new Report();
-        request.undo.ifPresent(undo -> report.fact("unknown", Cell.list(undo.unknown()))
-                .fact("first revision", undo.revisions().map(span -> Cell.number(span.first())).orElseGet(Cell::none))
-                .fact("last revision", undo.revisions().map(span -> Cell.number(span.last())).orElseGet(Cell::none)));
-        return report.fact("mode", Cell.of(request.mode())).fact("restored", Cell.count(result.restored()))
-                .fact("bytes", Cell.bytes(result.bytes())).fact("with lease", Cell.count(result.withLease())).fact("same", Cell.count(result.same()))
-                .fact("changed", Cell.count(result.changed())).fact("lease ended", Cell.count(result.leaseEnded())).fact("gone", Cell.count(result.gone()))
-                .fact("too large", Cell.count(result.tooLarge())).fact("deleted again", Cell.count(result.deletedAgain()))
-                .fact("warnings", Cell.list(result.warnings())).fact("took", "tookMillis", Cell.number(times.took.toMillis()))
+        RestoreCounts counts = result.counts();
+        return new Report().fact("complete", result.isComplete() ? Cell.yes() : Cell.no()).fact("unknown", Cell.list(result.unknown()))
+                .fact("first revision", result.revisions().map(span -> Cell.number(span.first())).orElseGet(Cell::none))
+                .fact("last revision", result.revisions().map(span -> Cell.number(span.last())).orElseGet(Cell::none))
+                .fact("mode", Cell.of(request.mode())).fact("restored", Cell.count(counts.restored()))
+                .fact("bytes", Cell.bytes(counts.bytes())).fact("with lease", Cell.count(counts.withLease())).fact("same", Cell.count(counts.same()))
+                .fact("changed", Cell.count(counts.changed())).fact("lease ended", Cell.count(counts.leaseEnded())).fact("gone", Cell.count(counts.gone()))
+                .fact("too large", Cell.count(counts.tooLarge())).fact("deleted again", Cell.count(counts.deletedAgain()))
+                .fact("warnings", Cell.list(counts.warnings())).fact("took", "tookMillis", Cell.number(times.took.toMillis()))
                 .fact("overwritten", Cell.count(listing.count(Outcome.OVERWRITE))).fact("conflicts", Cell.count(listing.count(Outcome.CONFLICT)))
                 .fact("changed again", Cell.count(changedAgain())).fact("differences", Cell.count(findings.differences()))
                 .fact("risks", Cell.list(findings.risks())).table("diffs", findings.diffTable(), "")
@@ -211,6 +202,6 @@ record RestoreAnswer(Kind request, RestoreResult result, RestoreListing listing,
                 .fact("source", origin.map(found -> Cell.of(found.kind())).orElseGet(Cell::none))
                 .fact("inexact revision", inexactRevision().map(Cell::number).orElseGet(Cell::none))
                 .table("kinds", kinds, "").fact("listed", Cell.count(listing.matching())).table("items", table(listing.page()), "")
-                .table("problems", table(listing.problems()), "").json();
+                .table("problems", table(result.differences()), "").json();
     }
 }

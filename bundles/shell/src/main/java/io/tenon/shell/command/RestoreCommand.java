@@ -73,8 +73,7 @@ public final class RestoreCommand extends Command {
         String command = "restore " + namespace.map(name -> prefix.equals(namespacePattern(name)) ? NAMESPACE + " " + name : prefix)
                 .orElse(keys.isEmpty() ? "\"\"" : KeyPattern.word(keys));
         if (file.isPresent()) {
-            return restore.run(recovery, new RestoreRequest.Backup(Path.of(file.get()), keys, restore.into().orElse(keys)), namespace,
-                    command + " " + FROM + " " + file.get());
+            return restore.run(recovery, new RestoreRequest.Backup(Path.of(file.get()), keys), namespace, command + " " + FROM + " " + file.get());
         }
         if (revision.isPresent()) {
             return restore.run(recovery, new RestoreRequest.PastRevision(keys, revision.getAsLong()), namespace,

@@ -22,6 +22,7 @@ final class RestoreFindings {
     private long differences;
     private boolean hasPlainDifference;
     private long deletions;
+    private long otherValues;
 
     /** @param maxDiffs each has at most 10,000 characters */
     RestoreFindings(int maxDiffs) {
@@ -42,6 +43,12 @@ final class RestoreFindings {
 
     void count(RestoreItem item) {
         deletions += item.isDeletion() ? 1 : 0;
+        otherValues += item.detail() == RestoreItem.Detail.OTHER_VALUE ? 1 : 0;
+    }
+
+    /** The conflicts that exist with another value. */
+    long otherValues() {
+        return otherValues;
     }
 
     long deletions() {

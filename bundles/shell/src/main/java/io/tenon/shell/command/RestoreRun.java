@@ -3,6 +3,7 @@ package io.tenon.shell.command;
 import com.google.protobuf.ByteString;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.history.KeyRecovery;
+import io.tenon.api.history.RestoreCounts;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.RestoreListener;
@@ -14,8 +15,6 @@ import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreResult;
-import io.tenon.api.history.UndoRequest;
-import io.tenon.api.history.UndoResult;
 import io.tenon.commands.KeyPattern;
 import io.tenon.commands.KeySelection;
 import io.tenon.commands.RestoreListing;
@@ -61,7 +60,7 @@ final class RestoreRun implements RestoreListener {
     private final Leaseless leaseless;
     private final Leased leased;
     private final Handling handling;
-    private final UndoRequest.Created created;
+    private final RestoreRequest.Created created;
     private final Optional<KeySelection> selection;
     private final Duration watch;
     private final Optional<ByteString> into;
@@ -79,7 +78,6 @@ final class RestoreRun implements RestoreListener {
     /** Set when the watch begins. */
     private Optional<Duration> took = Optional.empty();
     private Optional<RestoreOrigin> origin = Optional.empty();
-    private Optional<String> client = Optional.empty();
 
     /** Takes its options from the arguments. */
     RestoreRun(CommandArguments arguments) {
@@ -96,7 +94,7 @@ final class RestoreRun implements RestoreListener {
         leaseless = repeatedFlag(WITHOUT_LEASE) ? Leaseless.RESTORE_WITHOUT_LEASE : Leaseless.LEAVE_OUT;
         leased = repeatedFlag(FORCE_LEASED) ? Leased.FORCE : Leased.LEAVE;
         handling = repeatedFlag(RAW) ? Handling.RAW : Handling.INTERPRETED;
-        created = repeatedFlag(DELETE_CREATED) ? UndoRequest.Created.DELETE : UndoRequest.Created.KEEP;
+        created = repeatedFlag(DELETE_CREATED) ? RestoreRequest.Created.DELETE : RestoreRequest.Created.KEEP;
         long seconds = Math.min(arguments.duration(WAIT).map(Duration::toSeconds).orElse(USUAL_WATCH_SECONDS), MAX_WATCH_SECONDS);
         watch = Duration.ofSeconds(arguments.flag(NO_WAIT) ? 0 : seconds);
         OptionalLong limit = arguments.number(LIMIT);
@@ -139,6 +137,7 @@ final class RestoreRun implements RestoreListener {
                 "  --force-leased     also keys of living leases. This takes a lock from its holder, or gives it to a client that has released it",
                 "  --wait DURATION    watches restored Kubernetes objects so long, not " + USUAL_WATCH_SECONDS + " s; --no-wait does not watch",
                 "  --raw              writes the last values of Kubernetes objects unchanged and unchecked",
+                "With --yes, it fails unless all keys are known to be as asked.",
                 CONTINUES)).toList();
     }
 
@@ -167,8 +166,7 @@ final class RestoreRun implements RestoreListener {
         if (names.size() > 1) {
             throw arguments.complaint(option + " takes one client");
         }
-        client = names.stream().findFirst().map(name -> KeyPattern.key(name).toStringUtf8());
-        return client;
+        return names.stream().findFirst().map(name -> KeyPattern.key(name).toStringUtf8());
     }
 
     private boolean repeatedFlag(String name) {
@@ -184,57 +182,41 @@ final class RestoreRun implements RestoreListener {
         return mode == Mode.WRITE;
     }
 
-    /** The prefix of the copies, if the operator has given one. */
-    Optional<ByteString> into() {
-        return into;
-    }
-
     /** @param command what the operator typed, without these options */
-    String run(KeyRecovery recovery, RestoreRequest.Source source, Optional<String> namespace, String command) throws InterruptedException {
+    String run(KeyRecovery recovery, RestoreRequest.Target target, Optional<String> namespace, String command) throws InterruptedException {
         if (into.isPresent() && namespace.isPresent()) {
             throw arguments.complaint(INTO + " needs a prefix, not a namespace");
         }
-        RestoreRequest request = new RestoreRequest(source, mode, leaseless);
+        return answer(restore(recovery, target, RestoreRequest.Filter.ALL, namespace), command);
+    }
+
+    /** @param command what the operator typed, without the options; a span is repeated by its revisions */
+    String undo(KeyRecovery recovery, RestoreRequest.Target target, RestoreRequest.Filter filter, String command) throws InterruptedException {
+        RestoreResult result = restore(recovery, target, filter, Optional.empty());
+        return answer(result, result.revisions().map(span -> "undo " + UndoCommand.REVISIONS + " " + span.first() + "-" + span.last()).orElse(command));
+    }
+
+    private RestoreResult restore(KeyRecovery recovery, RestoreRequest.Target target, RestoreRequest.Filter filter, Optional<String> namespace)
+            throws InterruptedException {
         RestoreOptions options = new RestoreOptions(namespace, selection.map(RestoreOptions.Selection.class::cast), handling, watch, into, inexactRevision,
                 leased);
         if (selection.isPresent() && mode == Mode.WRITE) {
             // A mistyped word must be found before anything is written.
-            recovery.restore(new RestoreRequest(source, Mode.DRY_RUN, leaseless), options,
+            recovery.restore(new RestoreRequest(target, filter, Mode.DRY_RUN, leaseless, created), options,
                     soFar -> arguments.progress(AmountFormat.count(soFar.total()) + " keys read"));
             refuseUnmatched();
         }
-        RestoreResult result = recovery.restore(request, options, this);
-        return answer(result, Optional.empty(), command);
+        return recovery.restore(new RestoreRequest(target, filter, mode, leaseless, created), options, this);
     }
 
-    /** @param command what the operator typed, without the options; a span is repeated by its revisions */
-    String undo(KeyRecovery recovery, UndoRequest.Target target, UndoRequest.Filter filter, String command) throws InterruptedException {
-        RestoreOptions options = new RestoreOptions(Optional.empty(), selection.map(RestoreOptions.Selection.class::cast), handling, watch, into,
-                inexactRevision, leased);
-        if (selection.isPresent() && mode == Mode.WRITE) {
-            undo(recovery, new UndoRequest(target, filter, Mode.DRY_RUN, leaseless, created), options,
-                    soFar -> arguments.progress(AmountFormat.count(soFar.total()) + " keys read"));
-            refuseUnmatched();
-        }
-        UndoResult result = undo(recovery, new UndoRequest(target, filter, mode, leaseless, created), options, this);
-        return answer(result.keys(), Optional.of(result),
-                result.revisions().map(span -> "undo " + UndoCommand.REVISIONS + " " + span.first() + "-" + span.last()).orElse(command));
-    }
-
-    private UndoResult undo(KeyRecovery recovery, UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {
-        return client.isPresent() ? recovery.undoBy(client.get(), request, options, listener) : recovery.undo(request, options, listener);
-    }
-
-    private String answer(RestoreResult result, Optional<UndoResult> undo, String command) {
+    /** Decides the exit code of all three commands. A preview succeeds whatever it shows. */
+    private String answer(RestoreResult result, String command) {
         refuseUnmatched();
         var times = new RestoreAnswer.Times(took.orElseGet(this::elapsed), took.map(_ -> watch));
-        RestoreAnswer answer = new RestoreAnswer(new RestoreAnswer.Kind(mode, leaseless, undo), result, listing, times, origin, findings);
+        RestoreAnswer answer = new RestoreAnswer(new RestoreAnswer.Kind(mode, leaseless), result, listing, times, origin, findings);
         String text = arguments.wantsJson() ? answer.json() : answer.text(isListed ? Optional.of(new RestoreAnswer.Page(page, offset)) : Optional.empty(),
                 Stream.concat(Stream.of(command), repeated.stream()).collect(Collectors.joining(" ")));
-        if (listing.count(Outcome.DELETED_AGAIN) > 0 || mode == Mode.WRITE && (listing.count(Outcome.CONFLICT) > 0 || result.gone() > 0)) {
-            throw new Command.FailedCheck(text);
-        }
-        if (mode == Mode.WRITE && undo.filter(done -> !done.unknown().isEmpty()).isPresent()) {
+        if (mode == Mode.WRITE && !result.isComplete()) {
             throw new Command.FailedCheck(text);
         }
         return text;
@@ -257,7 +239,7 @@ final class RestoreRun implements RestoreListener {
     }
 
     @Override
-    public void onProgress(RestoreResult soFar) {
+    public void onProgress(RestoreCounts soFar) {
         arguments.progress(AmountFormat.count(soFar.total()) + " keys read, " + AmountFormat.count(soFar.restored())
                 + (mode == Mode.WRITE ? " restored" : " to restore"));
     }
@@ -304,7 +286,7 @@ final class RestoreRun implements RestoreListener {
     }
 
     @Override
-    public void onWatch(RestoreResult written, Duration time) {
+    public void onWatch(RestoreCounts written, Duration time) {
         took = Optional.of(elapsed());
         listing.beginWatch();
         arguments.progress("all is written; watching for " + time.toSeconds() + " s whether an object is deleted or changed again");

@@ -4,6 +4,7 @@ import io.tenon.api.Slot;
 import io.tenon.api.contract.Contracts;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.RestoreRequest;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
@@ -39,7 +40,7 @@ public final class UndeleteCommand extends Command {
         if (number.isEmpty()) {
             return arguments.answer(DeletedCommand.report(recovery, "", LISTED, DeletedCommand.View.DELETIONS));
         }
-        return restore.run(recovery, new RestoreRequest.Deleted(number(arguments, all)), Optional.empty(), "undelete " + number.get());
+        return restore.run(recovery, new RestoreRequest.Lines(List.of(number(arguments, all))), Optional.empty(), "undelete " + number.get());
     }
 
     private static long number(CommandArguments arguments, String word) {

@@ -4,8 +4,8 @@ import io.tenon.api.Slot;
 import io.tenon.api.contract.Contracts;
 import io.tenon.api.history.DeletedGroup;
 import io.tenon.api.history.KeyRecovery;
-import io.tenon.api.history.UndoRequest;
-import io.tenon.api.history.UndoRequest.Revisions;
+import io.tenon.api.history.RestoreRequest;
+import io.tenon.api.history.RestoreRequest.Revisions;
 import io.tenon.commands.KeyPattern;
 import io.tenon.commands.Times;
 import java.time.Instant;
@@ -59,24 +59,23 @@ public final class UndoCommand extends Command {
     @Override
     protected String run(CommandArguments arguments) throws InterruptedException {
         RestoreRun run = new RestoreRun(arguments);
-        var filter = new UndoRequest.Filter(run.repeatedOptions(NAMESPACE), run.repeatedOptions(KIND), run.repeatedOptions(RELEASE),
-                run.repeatedOptions(PREFIX).stream().map(KeyPattern::key).toList());
-        Optional<String> client = run.takeClient(BY);
+        var filter = new RestoreRequest.Filter(run.repeatedOptions(NAMESPACE), run.repeatedOptions(KIND), run.repeatedOptions(RELEASE),
+                run.repeatedOptions(PREFIX).stream().map(KeyPattern::key).toList(), run.takeClient(BY));
         ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
         Optional<Instant> since = time(arguments, SINCE, now);
         Optional<Instant> until = time(arguments, UNTIL, now);
         Optional<String> revisions = arguments.option(REVISIONS);
         String lines = String.join(" ", arguments.rest());
-        if (client.isPresent() && since.isEmpty() && revisions.isEmpty()) {
+        if (filter.client().isPresent() && since.isEmpty() && revisions.isEmpty()) {
             throw arguments.complaint(BY + " needs " + SINCE + " TIME or " + REVISIONS + " FIRST-LAST");
         }
-        if (since.isEmpty() && until.isEmpty() && revisions.isEmpty() && lines.isEmpty() && filter.equals(UndoRequest.Filter.ALL) && !run.writes()) {
+        if (since.isEmpty() && until.isEmpty() && revisions.isEmpty() && lines.isEmpty() && filter.equals(RestoreRequest.Filter.ALL) && !run.writes()) {
             return arguments.answer(DeletedCommand.report(recovery, "", UndeleteCommand.LISTED, DeletedCommand.View.DELETIONS));
         }
         if ((since.isPresent() ? 1 : 0) + (revisions.isPresent() ? 1 : 0) + (lines.isEmpty() ? 0 : 1) != 1 || until.isPresent() && since.isEmpty()) {
             throw arguments.complaint("needs one of " + SINCE + " TIME [" + UNTIL + " TIME], " + REVISIONS + " FIRST-LAST and numbers that 'deleted' shows");
         }
-        UndoRequest.Target target = since.isPresent() ? new UndoRequest.Span(since.get(), until)
+        RestoreRequest.Target target = since.isPresent() ? new RestoreRequest.Span(since.get(), until)
                 : revisions.isPresent() ? revisions(arguments, revisions.get()) : lines(arguments, lines);
         return run.undo(recovery, target, filter, "undo " + lines);
     }
@@ -102,7 +101,7 @@ public final class UndoCommand extends Command {
     }
 
     /** A range has the lines that {@code deleted} shows for it: those that are recorded, without routine cleanup. */
-    private UndoRequest.Lines lines(CommandArguments arguments, String words) throws InterruptedException {
+    private RestoreRequest.Lines lines(CommandArguments arguments, String words) throws InterruptedException {
         List<DeletedGroup> recorded = List.of();
         if (words.contains("-")) {
             // The undo itself warns or refuses if this member is behind.
@@ -119,6 +118,6 @@ public final class UndoCommand extends Command {
             }
             numbers.addAll(chosen);
         }
-        return new UndoRequest.Lines(List.copyOf(numbers));
+        return new RestoreRequest.Lines(List.copyOf(numbers));
     }
 }

@@ -10,12 +10,11 @@ import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.history.KeyVersion;
 import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.history.PurgeResult;
+import io.tenon.api.history.RestoreCounts;
 import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreOptions;
 import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreResult;
-import io.tenon.api.history.UndoRequest;
-import io.tenon.api.history.UndoResult;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -60,7 +59,7 @@ record FixedRecovery(List<DeletedGroup> deleted, List<KeyVersion> stored, Option
 
     @Override
     public RestoreResult restore(RestoreRequest request, RestoreOptions options, RestoreListener listener) {
-        return new RestoreResult(1, 1, 10, 0, 0, 0, 0, 0, 0, 0, List.of());
+        return new RestoreResult(List.of(), List.of(), new RestoreCounts(1, 1, 10, 0, 0, 0, 0, 0, 0, 0, List.of()), Optional.empty());
     }
 
     @Override
@@ -75,16 +74,6 @@ record FixedRecovery(List<DeletedGroup> deleted, List<KeyVersion> stored, Option
 
     @Override
     public PurgeResult purge(PurgeRequest request) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public UndoResult undo(UndoRequest request, RestoreOptions options, RestoreListener listener) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public UndoResult undoBy(String client, UndoRequest request, RestoreOptions options, RestoreListener listener) {
         throw new UnsupportedOperationException();
     }
 

@@ -5,15 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.history.RestoreCounts;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
+import io.tenon.api.history.RestoreRequest.Revisions;
 import io.tenon.api.history.RestoreResult;
-import io.tenon.api.history.UndoRequest.Revisions;
-import io.tenon.api.history.UndoResult;
 import io.tenon.commands.RestoreListing;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,17 +22,27 @@ import org.junit.jupiter.api.Test;
 class RestoreAnswerTest {
     private final RestoreListing listing = new RestoreListing(_ -> true, 0, 20);
     private final RestoreFindings findings = new RestoreFindings(1);
+    private final List<RestoreItem> differences = new ArrayList<>();
 
     private void add(String name, Outcome outcome) {
-        listing.add(new RestoreItem(ByteString.copyFromUtf8("/registry/deployments/shop/" + name), "Deployment", outcome, ""));
+        add(new RestoreItem(ByteString.copyFromUtf8("/registry/deployments/shop/" + name), "Deployment", outcome, ""));
+    }
+
+    private void add(RestoreItem item) {
+        listing.add(item);
+        if (item.outcome() == Outcome.CONFLICT) {
+            differences.add(item);
+        }
+    }
+
+    private List<String> lines(Optional<Duration> watched, Optional<Revisions> span, List<String> unknown, String command) {
+        var result = new RestoreResult(differences, unknown, new RestoreCounts(2, listing.count(Outcome.CREATE), 10, 0, 0, 0, 0, 0, 0, 0, List.of()), span);
+        return new RestoreAnswer(new RestoreAnswer.Kind(Mode.WRITE, Leaseless.LEAVE_OUT), result, listing, new RestoreAnswer.Times(Duration.ZERO, watched),
+                Optional.empty(), findings).text(Optional.empty(), command).lines().toList();
     }
 
     private List<String> lines(Optional<Duration> watched) {
-        long restored = listing.count(Outcome.CREATE);
-        return new RestoreAnswer(new RestoreAnswer.Kind(Mode.WRITE, Leaseless.LEAVE_OUT, Optional.empty()),
-                new RestoreResult(2, restored, 10, 0, 0, 0, 0, 0, 0, 0, List.of()), listing, new RestoreAnswer.Times(Duration.ZERO, watched),
-                Optional.empty(), findings)
-                .text(Optional.empty(), "undelete 1").lines().toList();
+        return lines(watched, Optional.empty(), List.of(), "undelete 1");
     }
 
     @Test
@@ -61,11 +72,7 @@ class RestoreAnswerTest {
     }
 
     private List<String> linesOfUndo(String... unknown) {
-        RestoreResult result = new RestoreResult(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, List.of());
-        var undo = new UndoResult(result, Optional.of(new Revisions(5, 9)), List.of(unknown));
-        return new RestoreAnswer(new RestoreAnswer.Kind(Mode.WRITE, Leaseless.LEAVE_OUT, Optional.of(undo)), result, listing,
-                new RestoreAnswer.Times(Duration.ZERO, Optional.empty()), Optional.empty(), findings)
-                .text(Optional.empty(), "undo --revisions 5-9").lines().toList();
+        return lines(Optional.empty(), Optional.of(new Revisions(5, 9)), List.of(unknown), "undo --revisions 5-9");
     }
 
     @Test
@@ -101,7 +108,7 @@ class RestoreAnswerTest {
 
     @Test
     void adviceToDeleteAnObjectEndsWithASpanThatIncludesThat() {
-        listing.add(new RestoreItem(ByteString.EMPTY, "Job", Outcome.CONFLICT, "any words", RestoreItem.Detail.NEEDS_LONGER_SPAN));
+        add(new RestoreItem(ByteString.EMPTY, "Job", Outcome.CONFLICT, "any words", RestoreItem.Detail.NEEDS_LONGER_SPAN));
         assertTrue(linesOfUndo().getLast().endsWith("  undo --revisions 5-now"));
     }
 }

@@ -72,25 +72,6 @@ public interface KeyRecovery {
     RestoreResult restore(RestoreRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException;
 
     /**
-     * Undoes an accident, or only finds out what that would do. It writes and blocks like {@link #restore}.
-     *
-     * @param options without a namespace or another prefix
-     * @throws io.tenon.api.RefusedException it cannot begin or continue; the message says what to do
-     * @throws InterruptedException          the calling thread was interrupted; keys that were written stay
-     */
-    UndoResult undo(UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException;
-
-    /**
-     * As {@link #undo}, for the changes that the audit logs ascribe to one client. {@link UndoResult#unknown} names the revisions without a known author, which
-     * are not undone.
-     *
-     * @param client  as {@link ChangeAuthors.Author#client}
-     * @param request for a span of time or of revisions
-     * @throws io.tenon.api.RefusedException also if this member keeps no audit log, or no change of the span is known to be the client's
-     */
-    UndoResult undoBy(String client, UndoRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException;
-
-    /**
      * The clients that have made these revisions. Only the role {@code root} and the node's owner may see them.
      *
      * @param revisions the first {@link ChangeAuthors#MAX_REVISIONS} are searched

@@ -37,9 +37,11 @@ public record RestoreItem(ByteString key, String kind, Outcome outcome, String r
      * <li>{@code NEEDS_RAW}: the reason advises {@link RestoreOptions.Handling#RAW}.
      * <li>{@code LEASED}: only {@link RestoreOptions.Leased#FORCE} writes the key.
      * <li>{@code LEASE_ENDED}: only {@link RestoreRequest.Leaseless#RESTORE_WITHOUT_LEASE} writes the key.
+     * <li>{@code OTHER_VALUE}: the key exists with another value, which a restore of missing keys does not replace.
+     * <li>{@code DELETED_LATER}: the key was deleted again after the deletion that is undone, or may have been.
      * </ul>
      */
-    public enum Detail { NONE, DELETION, RESCUE, LEFT_TO_CONTROLLER, NEEDS_LONGER_SPAN, NEEDS_RAW, LEASED, LEASE_ENDED }
+    public enum Detail { NONE, DELETION, RESCUE, LEFT_TO_CONTROLLER, NEEDS_LONGER_SPAN, NEEDS_RAW, LEASED, LEASE_ENDED, OTHER_VALUE, DELETED_LATER }
 
     /** What happens to a key. */
     public enum Outcome {
@@ -49,7 +51,7 @@ public record RestoreItem(ByteString key, String kind, Outcome outcome, String r
         OVERWRITE,
         /** It has this value already. */
         UNCHANGED,
-        /** It is left out on purpose. A key that is no object may also keep another value. */
+        /** It is left out on purpose, which is no difference: its application makes it again, for example. */
         SKIP,
         /** It does not end as asked: writing it would do harm or not last. After {@link RestoreListener#onWatch}: it was written, and then changed again. */
         CONFLICT,

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 public interface RestoreListener {
 
     /** Gets the state about twice a second. */
-    void onProgress(RestoreResult soFar);
+    void onProgress(RestoreCounts soFar);
 
     /** Gets a line about twice a second while a backup is read, before the first key. */
     default void onReading(String progress) {
@@ -42,7 +42,7 @@ public interface RestoreListener {
     }
 
     /** All keys are written, and the restore now watches the objects among them. */
-    default void onWatch(RestoreResult written, Duration time) {
+    default void onWatch(RestoreCounts written, Duration time) {
     }
 
     /** The command that has asked for the restore. The filters of calls see each transaction as a write of its client. */

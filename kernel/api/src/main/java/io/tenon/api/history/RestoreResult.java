@@ -1,29 +1,21 @@
 package io.tenon.api.history;
 
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /**
- * What a restore did so far, or would do.
+ * How the keys compare with the state that was asked for after a restore, or would after a dry run. Callers report success only by {@link #isComplete}.
  *
- * @param total        keys that are to be restored; 0 while this is not known
- * @param restored     keys that were written
- * @param bytes        of their keys and values
- * @param withLease    of these, keys that are attached to their lease again
- * @param same         keys that have this value already
- * @param changed      keys that exist with another value, which was not replaced
- * @param leaseEnded   keys that were left out, or restored without their lease, because it has ended
- * @param gone         deleted keys whose values are no longer on this member
- * @param tooLarge     keys that do not fit into a transaction with {@code --max-request-bytes}
- * @param deletedAgain keys that were left out, because they were written and deleted again after the deletion that is undone
- * @param warnings     about the source of the values, a sentence each
+ * @param differences the keys that do not end as asked, up to {@link #MAX_DIFFERENCES}
+ * @param unknown     sentences on the parts of that state that no source has shown
+ * @param revisions   those of a span; empty for other targets
  */
-public record RestoreResult(long total, long restored, long bytes, long withLease, long same, long changed, long leaseEnded, long gone,
-                            long tooLarge, long deletedAgain, List<String> warnings) {
+public record RestoreResult(List<RestoreItem> differences, List<String> unknown, RestoreCounts counts, Optional<RestoreRequest.Revisions> revisions) {
+    /** The listener gets further ones too. */
+    public static final int MAX_DIFFERENCES = 10_000;
 
-    /** The same result with further warnings, which come first. */
-    public RestoreResult withWarnings(List<String> more) {
-        return new RestoreResult(total, restored, bytes, withLease, same, changed, leaseEnded, gone, tooLarge, deletedAgain,
-                Stream.concat(more.stream(), warnings.stream()).toList());
+    /** Whether the keys are known to equal the state that was asked for. */
+    public boolean isComplete() {
+        return differences.isEmpty() && unknown.isEmpty();
     }
 }

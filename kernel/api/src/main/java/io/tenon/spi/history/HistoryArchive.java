@@ -58,8 +58,12 @@ public interface HistoryArchive {
     /** The member's scheduled snapshots, newest first, whether or not it has a continuous backup. Fails if their folder cannot be read. */
     List<BackupStatus.Snapshot> listSnapshots() throws IOException;
 
-    /** Deletions of keys that belong together, from the first to the last revision. */
-    record Deletion(long firstRevision, long lastRevision, Members members) {
+    /**
+     * Deletions of keys that belong together, from the first to the last revision.
+     *
+     * @param endRevision later deletions of these keys are searched up to it, as far as the backup reaches; see {@link Keys#revision}
+     */
+    record Deletion(long firstRevision, long lastRevision, long endRevision, Members members) {
     }
 
     /** Tells the keys of a deletion from others that were deleted in the same revisions. */

@@ -1,7 +1,7 @@
 package io.tenon.spi.history;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.history.UndoRequest.Created;
+import io.tenon.api.history.RestoreRequest.Created;
 import io.tenon.spi.history.RestorePlan.Version;
 import java.util.List;
 import java.util.Optional;

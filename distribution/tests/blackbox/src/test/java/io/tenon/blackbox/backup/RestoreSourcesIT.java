@@ -129,6 +129,9 @@ class RestoreSourcesIT {
             BackupView.await(server, client.putOk("/other", EtcdClient.bytes("")));
             Await.until("the compaction", () -> values(server).equals("backup"));
             assertCopies(server, good, "backup", "[]");
+            for (String undo : List.of("undelete 1", "undo --revisions " + (good + 1))) {
+                assertContains("/gone/b\",\"reason\":\"it was written and deleted again", json(server, undo).get("problems").toString());
+            }
 
             try (Stream<Path> files = Files.walk(target)) {
                 for (Path base : files.filter(file -> file.toString().endsWith(".base")).toList()) {
@@ -288,7 +291,7 @@ class RestoreSourcesIT {
             client.putOk("/app/web", EtcdClient.bytes("bad"));
             JsonObject answer = json(server, "restore /app/ --at " + whileStopped);
             assertEquals("backup", answer.get("source").getAsString());
-            assertContains("the backup has no revision after " + saved + " yet", answer.get("warnings").toString());
+            assertContains("the backup has no revision after " + saved + " yet", answer.get("unknown").toString());
         }
     }
 

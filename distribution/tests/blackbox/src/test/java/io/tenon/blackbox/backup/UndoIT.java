@@ -147,6 +147,13 @@ class UndoIT {
         assertEquals(List.of("/e/k"), problems(json(server, "undo --revisions " + bad + " --yes", 1)));
         json(server, "undo --revisions " + bad + " --without-lease --yes", 0);
         assertEquals("k good", stored(server, "/e/"));
+
+        long leased = putWithNewLease(client, "/e/leased", "good", 11);
+        client.ok("Lease/LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(11).build());
+        delete(client, "/e/", "k");
+        client.compact(put(client, "/other", "", ""));
+        assertEquals(List.of("/e/leased"), problems(json(server, "undo --revisions " + (leased + 1) + "-now --prefix /e/ --yes", 1)));
+        assertEquals("k good", stored(server, "/e/"));
     }
 
     private static long putWithNewLease(EtcdClient client, String key, String value, long lease) throws Exception {

@@ -69,8 +69,8 @@ class UndeleteIT {
             assertEquals(KEYS - 1, json(first, undelete + " --force-leased").get("restored").getAsInt());
             assertEquals(1, keys(go.endpoint()).size());
             assertEquals("no", newestUndone(first));
-            assertEquals(1, json(first, undelete).get("conflicts").getAsInt(), "the key of a living lease");
-            JsonObject result = json(first, undelete + " --force-leased --yes");
+            assertEquals(2, json(first, undelete).get("conflicts").getAsInt(), "the key of a living lease, and the one that was written later");
+            JsonObject result = incomplete(first, undelete + " --force-leased --yes");
             assertEquals("partly", newestUndone(first));
             assertEquals(KEYS - 1, result.get("restored").getAsInt());
             assertEquals(1, result.get("changed").getAsInt());
@@ -79,7 +79,7 @@ class UndeleteIT {
             before.put("/app/1", "written later 0");
             assertEquals(before, keys(go.endpoint()));
             assertEquals(before, keys(second.endpoint()));
-            assertEquals(0, json(first, undelete + " --yes").get("restored").getAsInt());
+            assertEquals(0, incomplete(first, undelete + " --yes").get("restored").getAsInt());
 
             JsonObject copy = json(second, "restore /app/1 --from " + backup + " --into /copy/1 --yes");
             assertEquals(1, copy.get("restored").getAsInt());
@@ -101,7 +101,7 @@ class UndeleteIT {
         JsonObject late = Await.value("the missed deletion", () -> json(server, "deleted").getAsJsonArray("deleted").get(0).getAsJsonObject(),
                 newest -> newest.get("keys").getAsInt() == 1);
         assertTrue(late.get("time").isJsonNull(), late::toString);
-        JsonObject again = json(server, undelete + " --yes");
+        JsonObject again = incomplete(server, undelete + " --yes");
         assertEquals(List.of(0, 1), List.of(again.get("restored").getAsInt(), again.get("deletedAgain").getAsInt()));
     }
 
@@ -136,7 +136,7 @@ class UndeleteIT {
             Etcdctl.ok(server.endpoint(), "user", "add", "root:secret");
             Etcdctl.ok(server.endpoint(), "auth", "enable");
 
-            assertEquals(1, json(server, "restore /app/ --at " + good + " --yes").get("leaseEnded").getAsInt());
+            assertEquals(1, incomplete(server, "restore /app/ --at " + good + " --yes").get("leaseEnded").getAsInt());
             assertEquals(1, json(server, "restore /app/ --at " + good + " --yes --without-lease").get("restored").getAsInt());
 
             Etcdctl.ok(server.endpoint(), "--user", "root:secret", "auth", "disable");
@@ -165,8 +165,16 @@ class UndeleteIT {
     }
 
     private static JsonObject json(TenonServer server, String command) {
+        return json(server, command, 0);
+    }
+
+    private static JsonObject incomplete(TenonServer server, String command) {
+        return json(server, command, 1);
+    }
+
+    private static JsonObject json(TenonServer server, String command, int exitCode) {
         CommandResult answer = server.shell().run(command + " --json");
-        assertTrue(answer.exitCode() == 0, answer::output);
+        assertEquals(exitCode, answer.exitCode(), answer::output);
         return JsonParser.parseString(answer.output()).getAsJsonObject();
     }
 }

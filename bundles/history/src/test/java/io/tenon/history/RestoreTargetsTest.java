@@ -8,19 +8,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
+import io.tenon.api.history.ChangeAuthors;
 import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.PurgeRequest;
+import io.tenon.api.history.RestoreCounts;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreListener;
 import io.tenon.api.history.RestoreOptions;
 import io.tenon.api.history.RestoreOptions.Handling;
+import io.tenon.api.history.RestoreRequest;
 import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
+import io.tenon.api.history.RestoreRequest.Revisions;
 import io.tenon.api.history.RestoreResult;
-import io.tenon.api.history.UndoRequest;
-import io.tenon.api.history.UndoRequest.Revisions;
-import io.tenon.api.history.UndoResult;
 import io.tenon.api.kv.KeyHistory.Place;
+import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.history.HistoryKeeper.News;
@@ -31,10 +33,14 @@ import io.tenon.spi.history.UndoTask;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,13 +48,15 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An undo of compacted revisions says what it cannot know. */
-class UndoingTest {
+/** A restore of compacted revisions says what differs, and what it cannot know. */
+class RestoreTargetsTest {
     @TempDir
     private Path folder;
     private final PastDeletions history = new PastDeletions();
@@ -57,9 +65,9 @@ class UndoingTest {
     private final List<String> told = new ArrayList<>();
     private Optional<KeyInterpreter> interpreter = Optional.of(new WithoutUndo());
     private Runnable onRange = () -> { };
-    private Leaseless leaseless = Leaseless.LEAVE_OUT;
-    private UndoRequest.Created created = UndoRequest.Created.KEEP;
+    private RestoreRequest.Created created = RestoreRequest.Created.KEEP;
     private Mode mode = Mode.WRITE;
+    private Optional<HistoryArchive> archive = Optional.empty();
     private long revision = 1;
     private long toldRevision;
     private RecorderThread.Opened open;
@@ -167,6 +175,36 @@ class UndoingTest {
         return revision;
     }
 
+    /** The key goes with its lease, for which the member records no line. */
+    private long expire(String key) {
+        history.add(Place.of(++revision), live.remove(key).toBuilder().setLease(7));
+        return revision;
+    }
+
+    /** Deletes keys by one request, which is a line of its own. */
+    private long deleteRange(String... keys) throws IOException {
+        revision++;
+        for (int sub = 0; sub < keys.length; sub++) {
+            history.add(new Place(revision, sub), live.remove(keys[sub]).toBuilder());
+        }
+        tell(List.of(new Deletion(revision, keys.length, bytes(keys[0]), bytes(keys[keys.length - 1]), HistoryKeeper.Request.RANGE, "")));
+        return revision;
+    }
+
+    /** @param methods answer by their arguments */
+    private static <T> T fake(Class<T> type, Map<String, Function<Object[], Object>> methods) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type},
+                (_, method, arguments) -> methods.get(method.getName()).apply(arguments)));
+    }
+
+    private static List<String> differences(RestoreResult result) {
+        return result.differences().stream().map(item -> item.key().toStringUtf8() + " " + item.detail()).toList();
+    }
+
+    private RestoreResult undoLines(Long... numbers) throws InterruptedException, IOException {
+        return undo(new RestoreRequest.Lines(List.of(numbers)), Handling.INTERPRETED);
+    }
+
     private void tell(List<Deletion> deletions) throws IOException {
         open.recorder().record(new News(toldRevision, revision, deletions, Timing.LIVE), revision);
         toldRevision = revision;
@@ -179,23 +217,23 @@ class UndoingTest {
         history.versions.retainAll(live.values());
     }
 
-    private UndoResult undo(long only, Handling handling) throws InterruptedException, IOException {
+    private RestoreResult undo(long only, Handling handling) throws InterruptedException, IOException {
         return undo(new Revisions(only, only), handling);
     }
 
     private Optional<Revisions> revisionsOf(long sinceSeconds, long untilSeconds) throws InterruptedException, IOException {
-        return undo(new UndoRequest.Span(Instant.ofEpochSecond(sinceSeconds), Optional.of(Instant.ofEpochSecond(untilSeconds))), Handling.RAW).revisions();
+        return undo(new RestoreRequest.Span(Instant.ofEpochSecond(sinceSeconds), Optional.of(Instant.ofEpochSecond(untilSeconds))), Handling.RAW).revisions();
     }
 
-    private UndoResult undo(UndoRequest.Target target, Handling handling) throws InterruptedException, IOException {
-        var member = new Restoration.Member(keyspace.node(), open, folder, new ReentrantLock(), Optional.empty(),
-                () -> new ScheduledSnapshots.Listing(List.of(), List.of()));
-        var request = new UndoRequest(target, UndoRequest.Filter.ALL, mode, leaseless, created);
+    private RestoreResult undo(RestoreRequest.Target target, Handling handling) throws InterruptedException, IOException {
+        var member = new Restoration.Member(keyspace.node(), open, folder, new ReentrantLock(), archive,
+                () -> new ScheduledSnapshots.Listing(List.of(), List.of()), fake(ChangeAuthors.class, Map.of()));
+        var request = new RestoreRequest(target, RestoreRequest.Filter.ALL, mode, Leaseless.LEAVE_OUT, created);
         var options = new RestoreOptions(Optional.empty(), Optional.empty(), handling, Duration.ZERO, Optional.empty(), OptionalLong.empty(),
                 RestoreOptions.Leased.LEAVE);
-        return new Undoing(member, request, options, new RestoreListener() {
+        return new Restoration(member, request, options, new RestoreListener() {
             @Override
-            public void onProgress(RestoreResult soFar) {
+            public void onProgress(RestoreCounts soFar) {
                 // Only the outcomes and notes are checked.
             }
 
@@ -242,7 +280,7 @@ class UndoingTest {
         assertEquals(Optional.of("good"), keyspace.value("/plain"));
     }
 
-    private UndoResult undoPlainKeys(long first) throws InterruptedException, IOException {
+    private RestoreResult undoPlainKeys(long first) throws InterruptedException, IOException {
         interpreter = Optional.empty();
         compact();
         return undo(new Revisions(first, revision), Handling.INTERPRETED);
@@ -263,13 +301,82 @@ class UndoingTest {
         live.put("/member", live.get("/member").toBuilder().setLease(7).build());
         long first = delete("/member");
         history.versions.clear();
-        undoPlainKeys(first);
-        assertEquals(List.of("SKIP /member", "CONFLICT /member"), told.stream().filter(line -> line.endsWith(" /member")).toList());
+        assertEquals(List.of("/member LEASE_ENDED"), differences(undoPlainKeys(first)));
+    }
+
+    @Test
+    void oneLineAndSeveralHaveTheSameDifferences() throws Exception {
+        List.of("/a/back", "/a/leased", "/a/mine", "/a/twice", "/b/1", "/b/2").forEach(key -> put(key, "good"));
+        live.put("/a/leased", live.get("/a/leased").toBuilder().setLease(7).build());
+        deleteRange("/a/back", "/a/leased", "/a/mine", "/a/twice");
+        deleteRange("/b/1", "/b/2");
+        put("/a/twice", "again");
+        delete("/a/twice");
+        keyspace.put("/a/mine", "mine");
+        compact();
+        for (RestoreResult result : List.of(undoLines(1L), undoLines(1L, 2L))) {
+            assertFalse(result.isComplete());
+            assertEquals(List.of("/a/leased LEASE_ENDED", "/a/mine OTHER_VALUE", "/a/twice DELETED_LATER"), differences(result).stream().sorted().toList());
+        }
+        assertEquals(List.of("/a/back", "/b/1", "/b/2"), keyspace.revisions);
+        assertTrue(undoLines(2L).isComplete());
+    }
+
+    @Test
+    void lineWithoutValuesIsUnknown() throws Exception {
+        put("/plain", "good");
+        delete("/plain");
+        history.readable = revision + 1;
+        assertEquals(List.of("this member no longer has 1 of the deleted values; try another member"), undoLines(1L).unknown());
+    }
+
+    /** Deletes three keys, and writes the second one again. Returns the revision of the deletion. */
+    private long deleteAndWriteAgain() throws IOException {
+        List.of("/k/a", "/k/b", "/k/c").forEach(key -> put(key, "good"));
+        long first = deleteRange("/k/a", "/k/b", "/k/c");
+        put("/k/b", "again");
+        return first;
+    }
+
+    @Test
+    void keyStaysAwayIfTheBackupEndsBeforeItsNextDeletion() throws Exception {
+        long first = deleteAndWriteAgain();
+        Iterator<KeyValue> saved = List.copyOf(history.versions.subList(0, 3)).iterator();
+        long again = delete("/k/b");
+        history.readable = revision + 1;
+        HistoryArchive.Keys keys = fake(HistoryArchive.Keys.class, Map.of("revision", _ -> first, "warnings", _ -> List.of(), "close", _ -> "",
+                "next", _ -> saved.hasNext() ? Optional.of(new HistoryArchive.Key(saved.next(), false)) : Optional.empty()));
+        archive = Optional.of(fake(HistoryArchive.class, Map.of("covers", _ -> true, "deleted", arguments -> {
+            assertEquals(again, ((HistoryArchive.Deletion) arguments[0]).endRevision());
+            return keys;
+        })));
+        assertEquals(List.of("/k/b DELETED_LATER"), differences(undoLines(1L)));
+        assertEquals(List.of("/k/a", "/k/c"), keyspace.revisions);
+    }
+
+    @Test
+    void spanReadsLaterDeletionsThatTheBinLacks() throws Exception {
+        long first = deleteAndWriteAgain();
+        compact();
+        List.of("/k/a2", "/k/d").forEach(key -> put(key, "other"));
+        long again = deleteRange("/k/a2", "/k/b", "/k/d");
+        history.readable = revision + 1;
+        history.versions.retainAll(live.values());
+        mode = Mode.DRY_RUN;
+        assertEquals(List.of("/k/b DELETED_LATER", "/k/c DELETED_LATER"), differences(undo(first, Handling.INTERPRETED)));
+        archive = Optional.of(fake(HistoryArchive.class, Map.of("replay", arguments -> {
+            if ((long) arguments[1] != again) {
+                throw Refusals.COMPACTED.asException();
+            }
+            ((HistoryArchive.Rows) arguments[2]).onDeletion(again, bytes("/k/b"));
+            return "";
+        })));
+        assertEquals(List.of("/k/b DELETED_LATER"), differences(undo(first, Handling.INTERPRETED)));
     }
 
     @Test
     void valueThatAClientRepeatsIsNoConflictInAPreview() throws Exception {
-        created = UndoRequest.Created.DELETE;
+        created = RestoreRequest.Created.DELETE;
         mode = Mode.DRY_RUN;
         long first = put("/new", "bad");
         keyspace.put("/new", "bad");
@@ -283,7 +390,7 @@ class UndoingTest {
 
     @Test
     void keyIsNotDeletedIfItsEarlierDeletionMayBeMissing() throws Exception {
-        created = UndoRequest.Created.DELETE;
+        created = RestoreRequest.Created.DELETE;
         put("/plain", "good");
         live.remove("/plain");
         tell(List.of(new Deletion(++revision, 1, bytes("/plain"), bytes("/plain"), HistoryKeeper.Request.KEY, "")));
@@ -295,10 +402,9 @@ class UndoingTest {
 
     @Test
     void keyIsNotDeletedIfItMayHaveGoneWithItsLease() throws Exception {
-        created = UndoRequest.Created.DELETE;
+        created = RestoreRequest.Created.DELETE;
         put("/member", "good");
-        live.remove("/member");
-        long revoked = ++revision;
+        long revoked = expire("/member");
         put("/member", "repaired");
         List.of("/other", "/other", "/member").forEach(key -> keyspace.put(key, "repaired"));
         undoPlainKeys(revoked);
@@ -307,16 +413,61 @@ class UndoingTest {
     }
 
     @Test
-    void compactedRevocationIsUnknown() throws Exception {
+    void keyThatWentWithItsLeaseIsNamedAfterACompaction() throws Exception {
+        mode = Mode.DRY_RUN;
         put("/member", "good");
-        live.remove("/member");
-        long revoked = ++revision;
-        assertTrue(undoPlainKeys(revoked).unknown().toString().contains("went with their lease"));
-        put("/new", "bad");
-        assertEquals(List.of(), undoPlainKeys(revoked).unknown());
-        assertTrue(told.toString().contains("went with their lease"), told::toString);
-        leaseless = Leaseless.RESTORE_WITHOUT_LEASE;
-        assertTrue(undoPlainKeys(revoked).unknown().toString().contains("went with their lease"));
+        long first = put("/short", "new");
+        expire("/short");
+        expire("/member");
+        RestoreResult result = undoPlainKeys(first);
+        assertEquals(List.of("/member NONE"), differences(result));
+        assertEquals(List.of(), result.unknown());
+        put("/plain", "good");
+        assertTrue(undoPlainKeys(delete("/plain")).isComplete());
+    }
+
+    @Test
+    void nameOfALeasedKeyIsKeptWithoutItsValueUntilAPurge() throws Exception {
+        put("/token", "secret");
+        expire("/token");
+        compact();
+        assertTrue(isOnDisk("/token"));
+        assertFalse(isOnDisk("secret"));
+        open.recorder().purge(new PurgeRequest(new PurgeRequest.Key(bytes("/token")), Mode.WRITE));
+        assertFalse(isOnDisk("/token"));
+    }
+
+    @Test
+    void namesOfLeasedKeysAreWrittenAsTheGoldenFiles() throws Exception {
+        put("/member", "good");
+        expire("/member");
+        compact();
+        for (String name : List.of("leased/complete", "leased/0000000000000003-0000000000000000-0000000000000003.bin")) {
+            assertEquals(-1, Files.mismatch(Path.of(RestoreTargetsTest.class.getResource("/format-4/" + name).toURI()), folder.resolve(name)), name);
+        }
+    }
+
+    private boolean isOnDisk(String text) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    /** An earlier release has kept no such names. */
+    @Test
+    void leasedKeysAreUnknownWithoutTheirNames() throws Exception {
+        put("/member", "good");
+        long revoked = expire("/member");
+        compact();
+        stop();
+        Files.delete(folder.resolve("leased/complete"));
+        start();
+        assertEquals(List.of("the recycle bin may lack keys that went with their lease in the revisions 3-3"), undo(revoked, Handling.RAW).unknown());
     }
 
     @Test
@@ -341,6 +492,7 @@ class UndoingTest {
 
     @Test
     void purgeIsMentionedForSpansThatItMayHaveTouched() throws Exception {
+        mode = Mode.DRY_RUN;
         put("/token", "secret");
         long purged = delete("/token");
         compact();
@@ -348,10 +500,8 @@ class UndoingTest {
         put("/plain", "good");
         long later = delete("/plain");
         compact();
-        undo(later, Handling.INTERPRETED);
-        assertFalse(told.toString().contains("purge"), told::toString);
-        undo(purged, Handling.INTERPRETED);
-        assertTrue(told.toString().contains("purge"), told::toString);
+        assertTrue(undo(later, Handling.INTERPRETED).isComplete());
+        assertTrue(undo(purged, Handling.INTERPRETED).unknown().toString().contains("purge"));
     }
 
     @Test
