@@ -1,6 +1,7 @@
 package io.tenon.membership;
 
 import io.tenon.api.cluster.MemberIds;
+import io.tenon.api.config.ManagedDirectory;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.membership.rules.ClusterEvidence;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -21,23 +23,29 @@ import org.slf4j.LoggerFactory;
 final class EvidenceFiles implements ClusterEvidence {
     private static final Logger LOG = LoggerFactory.getLogger(EvidenceFiles.class);
     private static final Pattern SIGHTING = Pattern.compile("(cluster|peer) ([0-9a-f]{1,16})\n");
+    /** A backup in a directory may be lost with the disks, and looks empty while its share is not mounted. */
+    private static final Pattern REMOTE_BACKUP = Pattern.compile("(?i)(?!file:)[a-z][a-z0-9+.-]*://.*");
     private static final int MAX_FILE_BYTES = 64;
 
     private final Path sightingFile;
+    private final Path bootstrapFile;
     private final Optional<Path> foundedFile;
+    private final boolean hasRemoteBackup;
     private final Supplier<Finding> backup;
     private boolean hasRecordedSighting;
     private boolean hasLoggedSighting;
     private boolean hasLoggedFoundedFile;
 
-    EvidenceFiles(Path dataDirectory, Optional<Path> foundedFile, Supplier<Finding> backup) {
+    EvidenceFiles(Path dataDirectory, Map<String, String> flags, Supplier<Finding> backup) {
         sightingFile = dataDirectory.resolve(SIGHTING_FILE);
-        this.foundedFile = foundedFile.map(Path::toAbsolutePath);
+        bootstrapFile = dataDirectory.resolve(ManagedDirectory.BOOTSTRAP_FILE);
+        foundedFile = Optional.ofNullable(flags.get("tenon-founded-file")).filter(path -> !path.isEmpty()).map(path -> Path.of(path).toAbsolutePath());
+        hasRemoteBackup = REMOTE_BACKUP.matcher(flags.getOrDefault("tenon-backup-url", "")).matches();
         this.backup = backup;
     }
 
     static EvidenceFiles of(NodeConfig config, Supplier<Finding> backup) {
-        return new EvidenceFiles(config.dataDirectory(), Optional.of(config.text("tenon-founded-file")).filter(path -> !path.isEmpty()).map(Path::of), backup);
+        return new EvidenceFiles(config.dataDirectory(), config.flags(), backup);
     }
 
     /** A damaged file counts as a cluster that was seen. */
@@ -88,6 +96,11 @@ final class EvidenceFiles implements ClusterEvidence {
     @Override
     public Finding backup() {
         return backup.get();
+    }
+
+    @Override
+    public boolean isConclusive() {
+        return foundedFile.isPresent() || hasRemoteBackup || Files.exists(bootstrapFile);
     }
 
     /** Writes the files that are missing, for a member whose cluster has a leader. The next call repeats a write that has failed; only the first is logged. */

@@ -92,7 +92,7 @@ public final class ApplicantRounds {
         }
         recovery.ifPresent(FoundingRecovery::onRound);
         PeerState.Peer self = process.peer(applicant.memberId());
-        Survey.Question.Role role = isFirst(self) ? Survey.Question.Role.FOUNDER : Survey.Question.Role.APPLICANT;
+        Survey.Question.Role role = self.isFirst() ? Survey.Question.Role.FOUNDER : Survey.Question.Role.APPLICANT;
         Survey.take(process, self.list().urls(), new Survey.Question(self.id(), role), survey -> onSurvey(self, survey));
     }
 
@@ -113,10 +113,6 @@ public final class ApplicantRounds {
             lastMemberNanos = process.thread().nowNanos();
         }
         decide(self, survey);
-    }
-
-    private static boolean isFirst(PeerState.Peer self) {
-        return !self.list().urls().isEmpty() && self.isAt(self.list().urls().getFirst());
     }
 
     private void waitFor(Notice notice) {
@@ -210,7 +206,7 @@ public final class ApplicantRounds {
             restore(self, founders);
             return;
         }
-        if (obstacle.isEmpty() && isFirst(self) && founders.stream().anyMatch(founder -> founder.id() == self.id()) && commitTo(self, founders)) {
+        if (obstacle.isEmpty() && self.isFirst() && founders.stream().anyMatch(founder -> founder.id() == self.id()) && commitTo(self, founders)) {
             begin(self, founders);
         } else {
             waitFor(escalated(obstacle.orElse(Notice.waiting("all peers have empty disks, and " + self.list().urls().getFirst() + " founds the cluster")),
@@ -220,7 +216,7 @@ public final class ApplicantRounds {
 
     /** The first peer becomes the only voter of the recovered cluster, and the others join it. That may take hours, so only a failure needs an operator. */
     private void restore(PeerState.Peer self, List<ClusterMember> peers) {
-        Optional<FoundingRecovery> own = recovery.filter(_ -> isFirst(self) && peers.stream().anyMatch(peer -> peer.id() == self.id()));
+        Optional<FoundingRecovery> own = recovery.filter(_ -> self.isFirst() && peers.stream().anyMatch(peer -> peer.id() == self.id()));
         Optional<Notice> unfinished = own.flatMap(FoundingRecovery::advance);
         if (own.isPresent() && unfinished.isEmpty() && commitTo(self, peers)) {
             own.get().startMember();

@@ -56,4 +56,10 @@ public interface ClusterEvidence {
 
     /** Whether the target of the continuous backup has a cluster. Returns the result of a recent listing, and does not wait for the target. */
     Finding backup();
+
+    /**
+     * True if the absence of evidence means that no cluster has existed: a place outside the disks would tell of it, or the operator has said so in
+     * {@link ManagedDirectory#BOOTSTRAP_FILE}.
+     */
+    boolean isConclusive();
 }

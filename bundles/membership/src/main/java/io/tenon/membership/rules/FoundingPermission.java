@@ -1,6 +1,7 @@
 package io.tenon.membership.rules;
 
 import io.tenon.api.cluster.MemberIds;
+import io.tenon.api.config.ManagedDirectory;
 import io.tenon.membership.rules.ClusterEvidence.Finding;
 import io.tenon.membership.rules.ClusterEvidence.Sighting;
 import io.tenon.membership.rules.PeerState.Witness;
@@ -159,6 +160,14 @@ final class FoundingPermission {
         if (formerClusterId != 0) {
             reasons.add(formerClusterReason());
             advice = Optional.of(formerClusterAdvice(self));
+        }
+        // Only the first peer founds, so the operator has to act on one host. A cluster that is founded from saved data is not empty.
+        if (reasons.isEmpty() && self.isFirst() && !evidence.isConclusive()
+                && survey.all(PeerState.Waiting.class).values().stream().noneMatch(PeerState.Waiting::restores)) {
+            reasons.add("cannot tell a first start from the loss of all disks");
+            advice = Optional.of(new Notice.Advice.Manual("To begin with an empty store, create the empty file " + ManagedDirectory.BOOTSTRAP_FILE
+                    + " in the data directory of " + self.name() + ", or start all peers with --tenon-founded-file (docs/clusters.md). If there was a "
+                    + "cluster, list its members in --tenon-peers and start them, or restart all peers with --tenon-found-from BACKUP"));
         }
         return new Verdict(self.list(), witness, List.copyOf(reasons), advice);
     }

@@ -30,6 +30,11 @@ sealed interface PeerState {
         boolean isAt(String address) {
             return PeerList.keys(urls).contains(address);
         }
+
+        /** True if the process is the first peer of its own list, which alone may found a cluster. */
+        boolean isFirst() {
+            return !list.urls().isEmpty() && isAt(list.urls().getFirst());
+        }
     }
 
     /** The answer of a process with this bundle. */

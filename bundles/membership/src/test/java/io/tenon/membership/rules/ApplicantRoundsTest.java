@@ -3,6 +3,7 @@ package io.tenon.membership.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.Refusals;
@@ -89,6 +90,28 @@ class ApplicantRoundsTest {
         pass(1);
         ports.remove(url(3));
         return disk;
+    }
+
+    @Test
+    void peersWithoutOutsideEvidenceWaitForTheOperator() {
+        List<Disk> disks = List.of(new Disk(1).start(), new Disk(2).start(), new Disk(3).start());
+        disks.forEach(disk -> disk.isConclusive = false);
+        pass(10);
+        assertFalse(disks.getFirst().hasFounded);
+        assertTrue(disks.getFirst().rounds.notice().advice().orElseThrow().text().contains("first-bootstrap in the data directory of m1"));
+        assertTrue(disks.getLast().rounds.notice().text().endsWith("m1 cannot tell a first start from the loss of all disks"));
+        disks.getFirst().isConclusive = true;
+        pass(3);
+        assertTrue(disks.getFirst().hasFounded);
+    }
+
+    @Test
+    void recoveryNeedsNoOutsideEvidence() {
+        list = listOf(1);
+        Disk first = new Disk(1);
+        first.isConclusive = false;
+        first.startWithSource("saved.db");
+        assertEquals("a recovery has begun", assertThrows(AssertionError.class, () -> pass(3)).getMessage());
     }
 
     @Test
@@ -285,6 +308,7 @@ class ApplicantRoundsTest {
         private final int number;
         private Optional<Sighting> sighting = Optional.empty();
         private Finding backup = Finding.NONE;
+        private boolean isConclusive = true;
         private boolean isFull;
         private boolean hasFounded;
         private long joined;
@@ -399,6 +423,11 @@ class ApplicantRoundsTest {
         @Override
         public Finding backup() {
             return backup;
+        }
+
+        @Override
+        public boolean isConclusive() {
+            return isConclusive;
         }
     }
 }

@@ -21,6 +21,8 @@ public record ManagedDirectory(Path path) {
     public static final String SIGHTING_FILE = "cluster-seen";
     /** The file in which an operator names the peers whose data are given up. */
     public static final String EXCLUDE_FILE = "exclude-peers";
+    /** The file by which an operator allows the bootstrap of an empty cluster. It is lost with the disk, so it cannot allow another one after that loss. */
+    public static final String BOOTSTRAP_FILE = "first-bootstrap";
     /** The id of the cluster follows, in hexadecimal digits. */
     private static final String REMOVED = "member.removed-";
     private static final Pattern REMOVED_WITH_ID = Pattern.compile(Pattern.quote(REMOVED) + "[0-9a-f]{1,16}");

@@ -53,7 +53,8 @@ class CopiedVolumesIT {
     /** The member's name and its data directory are the prefix and the number. */
     private TenonServer launch(String prefix, int number, List<String> urls, String token) {
         TenonServer server = TenonServer.launch(folder.resolve(prefix + number), "--name=" + prefix + number, "--tenon-peers=" + String.join(",", urls),
-                "--listen-peer-urls=" + urls.get(number), "--initial-advertise-peer-urls=" + urls.get(number), "--initial-cluster-token=" + token);
+                "--listen-peer-urls=" + urls.get(number), "--initial-advertise-peer-urls=" + urls.get(number), "--initial-cluster-token=" + token,
+                "--tenon-founded-file=" + folder.resolve(prefix + ".founded"));
         running.add(server);
         return server;
     }

@@ -53,6 +53,8 @@ class FoundingIT {
         witness = launch("witness", witnessUrl, "--tenon-peers=" + witnessUrl);
         awaitRefusal(witness, "To begin empty and lose all keys, delete the file cluster-seen in the data directory of witness");
         Files.delete(witness.dataDirectory().resolve("cluster-seen"));
+        awaitRefusal(witness, "To begin with an empty store, create the empty file first-bootstrap in the data directory of witness");
+        Files.createFile(witness.dataDirectory().resolve("first-bootstrap"));
         witness.awaitReady();
         witness.kill();
     }

@@ -38,7 +38,8 @@ class GuardedStopIT {
     void foundCluster() throws IOException {
         for (int number = 0; number < urls.size(); number++) {
             members.add(TenonServer.launch(folder.resolve("m" + number), "--name=m" + number, "--tenon-peers=file:" + list(number, urls),
-                    "--tenon-stop-wait=1h", "--listen-peer-urls=" + urls.get(number), "--initial-advertise-peer-urls=" + urls.get(number)));
+                    "--tenon-stop-wait=1h", "--listen-peer-urls=" + urls.get(number), "--initial-advertise-peer-urls=" + urls.get(number),
+                    "--tenon-founded-file=" + folder.resolve("founded")));
         }
         members.forEach(TenonServer::awaitReady);
     }

@@ -52,7 +52,8 @@ class ManagedMembershipIT {
 
     private TenonServer launch(String name, String url, String... more) {
         TenonServer server = TenonServer.launch(folder.resolve(name), Stream.concat(Stream.of("--name=" + name, "--tenon-peers=file:" + folder.resolve("peers"),
-                "--listen-peer-urls=" + url, "--initial-advertise-peer-urls=" + url), Stream.of(more)).toArray(String[]::new));
+                "--listen-peer-urls=" + url, "--initial-advertise-peer-urls=" + url, "--tenon-founded-file=" + folder.resolve("founded")),
+                Stream.of(more)).toArray(String[]::new));
         running.add(server);
         return server;
     }

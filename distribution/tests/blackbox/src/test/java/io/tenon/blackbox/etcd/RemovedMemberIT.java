@@ -44,7 +44,8 @@ class RemovedMemberIT {
 
     private TenonServer launch(int number) {
         return TenonServer.launch(folder.resolve("m" + number), "--name=m" + number, "--tenon-peers=" + String.join(",", urls),
-                "--listen-peer-urls=" + urls.get(number), "--initial-advertise-peer-urls=" + urls.get(number));
+                "--listen-peer-urls=" + urls.get(number), "--initial-advertise-peer-urls=" + urls.get(number),
+                "--tenon-founded-file=" + folder.resolve("founded"));
     }
 
     private static String idOf(TenonServer member) {

@@ -31,7 +31,8 @@ class DeployBeforeMemberIT {
         image.deploy("corruption.jar", ImageCopy.version(corruption, "0.1.1"));
         image.deploy("transport-http.jar", ImageCopy.version(ImageCopy.jar("transport-http"), "0.1.1"));
         return TenonServer.launchFrom(image.home(), folder.resolve("data"), "--tenon-peers=file:" + Files.createFile(folder.resolve("peers")),
-                "--tenon-cluster-size=1", "--listen-peer-urls=" + url, "--initial-advertise-peer-urls=" + url);
+                "--tenon-cluster-size=1", "--listen-peer-urls=" + url, "--initial-advertise-peer-urls=" + url,
+                "--tenon-founded-file=" + folder.resolve("founded"));
     }
 
     private static void awaitFirstChecks(TenonServer server) {

@@ -72,6 +72,7 @@ final class SoakMembers {
         String retention = SoakPlan.flag(plan.retention());
         commonFlags.addAll(certificates.memberFlags());
         commonFlags.addAll(List.of("--tenon-peers=" + cluster.members().stream().map(MemberProcess::peerUrl).collect(Collectors.joining(",")),
+                "--tenon-founded-file=" + folder.resolve("founded"),
                 "--tenon-root-password-file=" + Files.writeString(folder.resolve("password"), password), "--bcrypt-cost=4",
                 "--auth-token=jwt,sign-method=HS256,ttl=" + period + ",priv-key="
                         + Files.writeString(folder.resolve("token.key"), UUID.randomUUID().toString()),

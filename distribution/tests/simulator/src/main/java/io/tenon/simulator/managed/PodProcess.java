@@ -263,6 +263,12 @@ final class PodProcess implements Surroundings.Scheduler {
         public Finding backup() {
             return platform.backup().read();
         }
+
+        /** The other rules have to be safe although the operator allows each bootstrap. */
+        @Override
+        public boolean isConclusive() {
+            return true;
+        }
     }
 
     private final class RunningMember implements MemberRounds.Member {

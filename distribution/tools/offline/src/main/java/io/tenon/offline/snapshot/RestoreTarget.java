@@ -29,7 +29,7 @@ public final class RestoreTarget implements AutoCloseable {
     /** Scheduled snapshots may be what is restored, and an operator who is told to empty the directory would remove them. */
     private static final Set<String> KEPT_FOLDERS = Set.of(LOST_AND_FOUND, "snapshots", UNFINISHED);
     /** A member with managed membership leaves these beside its folder {@code member}. */
-    private static final Set<String> KEPT_FILES = Set.of(ManagedDirectory.SIGHTING_FILE, ManagedDirectory.EXCLUDE_FILE);
+    private static final Set<String> KEPT_FILES = Set.of(ManagedDirectory.SIGHTING_FILE, ManagedDirectory.EXCLUDE_FILE, ManagedDirectory.BOOTSTRAP_FILE);
     private static final String LOCK = "lock";
     /** The files that a node creates in {@code member/tenon} before it opens any data. */
     private static final Pattern START_FILE = Pattern.compile("felix-\\d+(\\.lock)?|shell");
