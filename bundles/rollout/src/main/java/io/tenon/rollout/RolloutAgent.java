@@ -301,7 +301,7 @@ final class RolloutAgent {
             }
             state = new State(machine.view(), machine.startObstacle(), saved.adopted());
             host.onStep(state);
-            if (machine.hasGivenUpAsking() && !hasWarnedOfStart && access.trust().mode() != PeerTrust.Mode.OFF) {
+            if (machine.hasGivenUpAsking() && !hasWarnedOfStart) {
                 hasWarnedOfStart = true;
                 LOG.warn("too few members have told the cluster's choices, so this member serves with those that it has and adopts others later");
             }

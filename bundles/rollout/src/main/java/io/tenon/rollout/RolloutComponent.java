@@ -199,7 +199,9 @@ public final class RolloutComponent implements RolloutAgent.Host, StartCheck, Pe
     @Override
     public LocalCondition condition(ConsensusStatus consensus, Map<ChoiceSubject, String> adopted) {
         askForMembers();
-        return new LocalCondition(consensus.term(), consensus.leader(), members, caughtUpMillis != Long.MAX_VALUE, values.all(adopted), probe.obstacle(),
+        // A member that is off asks no peer, so it must not wait for answers.
+        boolean awaitsChoices = caughtUpMillis != Long.MAX_VALUE && access.trust().mode() != PeerTrust.Mode.OFF;
+        return new LocalCondition(consensus.term(), consensus.leader(), members, awaitsChoices, values.all(adopted), probe.obstacle(),
                 values.board().read().running().map(NodeStatus.Running::revision).orElse(0L));
     }
 
@@ -224,7 +226,9 @@ public final class RolloutComponent implements RolloutAgent.Host, StartCheck, Pe
 
     @Override
     public void onStep(RolloutAgent.State state) {
-        mayServe = mayServe || state.startObstacle().isEmpty();
+        if (state.startObstacle().isEmpty()) {
+            mayServe = true;
+        }
         Optional<Lack> now = state.startObstacle().filter(_ -> !mayServe && agent.nowMillis() - LACK_DELAY_MILLIS >= caughtUpMillis)
                 .map(reason -> new Lack("the cluster's choices", "clients", reason));
         if (!now.equals(lack)) {

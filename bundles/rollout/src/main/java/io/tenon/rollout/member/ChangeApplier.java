@@ -138,6 +138,8 @@ final class ChangeApplier {
         Keeping keeping = new Keeping();
         SortedMap<ChoiceSubject, Optional<String>> allowed = new TreeMap<>(change);
         change.forEach((subject, value) -> member.policy().refusal(subject, value).ifPresent(reason -> keeping.refused.put(subject, reason)));
+        // Only a lock says that this member shall run without a jar. A missing key is an omission, which keepJar reports.
+        keeping.refused.keySet().removeIf(subject -> subject.kind() == Kind.JAR && !member.policy().isLocked(subject));
         allowed.keySet().removeAll(keeping.refused.keySet());
         for (ChoiceSubject subject : removals(allowed)) {
             keeping.attempt(subject, () -> remove(subject));
@@ -191,13 +193,22 @@ final class ChangeApplier {
         if (hasJar(name, value)) {
             return;
         }
-        SignedJars.Jar jar = member.obtain(name, value);
+        SignedJars.Jar jar = member.requireUsable(name, value, fetch(value));
         Optional<JarValue> predecessor = record.history().reversed().stream().filter(rollout -> rollout.failure().isEmpty())
                 .flatMap(rollout -> rollout.request().edits().stream()).filter(edit -> edit.subject().equals(ChoiceSubject.jar(name))
                         && edit.after().equals(Optional.of(value.toString())) && !edit.before().equals(edit.after()))
                 .findFirst().flatMap(ChoiceEdit::before).map(JarValue::parse).filter(before -> isGenuine(name, before));
         values.jars().recordAdopted(jar, predecessor);
         requireDone(choices.update(jar.name().symbolicName(), jar.file(), Lifetime.KEPT));
+    }
+
+    /** A jar that this member cannot verify may be a fix of a shipped bundle, so that is a failure, which holds the start. */
+    private SignedJars.Jar fetch(JarValue value) throws ChangeFailedException, IOException {
+        try {
+            return member.fetch(value);
+        } catch (CodeRefusedException unverified) {
+            throw new ChangeFailedException(unverified);
+        }
     }
 
     /** The subjects of one {@link #keep} that were not kept. */

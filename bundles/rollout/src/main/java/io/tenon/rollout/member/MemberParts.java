@@ -17,7 +17,16 @@ public record MemberParts(MemberValues values, MemberPolicy policy, EngineChange
 
     /** The jar of a choice, if this member accepts it now. Blocks. */
     SignedJars.Jar obtain(String bundle, JarValue value) throws CodeRefusedException, IOException {
-        SignedJars.Jar jar = transfer.obtain(value, values.board().read().running().orElseThrow().identity().memberId());
+        return requireUsable(bundle, value, fetch(value));
+    }
+
+    /** The jar of a choice, if one of this member's keys has signed it. Blocks. */
+    SignedJars.Jar fetch(JarValue value) throws CodeRefusedException, IOException {
+        return transfer.obtain(value, values.board().read().running().orElseThrow().identity().memberId());
+    }
+
+    /** Returns the jar, unless it is not meant for this installation. */
+    SignedJars.Jar requireUsable(String bundle, JarValue value, SignedJars.Jar jar) throws CodeRefusedException, IOException {
         // A refusal, unlike a failed update, does not keep a member from starting.
         Optional<String> misfit = values.choices().misfit(jar.file());
         if (misfit.isPresent()) {

@@ -41,6 +41,10 @@ public record MemberPolicy(Set<String> locked, boolean acceptsCode) {
         };
     }
 
+    boolean isLocked(ChoiceSubject subject) {
+        return lock(subject).isPresent();
+    }
+
     /** A locked flag would be useless if its bundle could be stopped or replaced, and a locked bundle if its flags could change. */
     private Optional<String> lock(ChoiceSubject subject) {
         return locked.stream().sorted().filter(word -> switch (subject.kind()) {

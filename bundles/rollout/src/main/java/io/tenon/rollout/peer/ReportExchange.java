@@ -41,6 +41,8 @@ public final class ReportExchange {
     static final long FOREIGN_DELAY_MILLIS = 10_000;
     /** The transport has not kept the timeout of a call. */
     static final long LOST_CALL_MILLIS = 3 * RolloutMachine.CALL_TIMEOUT_MILLIS;
+    /** For the repeated calls to a peer that has sent no report yet. They include a handshake, and a start waits for their answer. */
+    static final long FIRST_ANSWER_TIMEOUT_MILLIS = LOST_CALL_MILLIS - 1_000;
     static final int MAX_REPORT_BYTES = 8 << 20;
     private static final int MAX_REASON_CHARS = 300;
     private static final Pattern QUERY = Pattern.compile("from=([0-9a-f]{1,16})&stamp=([0-9a-f]{1,16})");
@@ -155,7 +157,8 @@ public final class ReportExchange {
         var request = new PeerRequest("GET", PATH, query, Map.of(), ByteString.EMPTY);
         Reply<PeerAnswer> reply = Reply.of(answer -> conclude(outcome, new Outcome(url, Optional.of(answer), "")),
                 refusal -> conclude(outcome, new Outcome(url, Optional.empty(), refusal.text())));
-        transport.execute(() -> access.calls().call(url, request, Duration.ofMillis(RolloutMachine.CALL_TIMEOUT_MILLIS), reply));
+        long timeoutMillis = link.failures > 0 && !link.hadRollouts ? FIRST_ANSWER_TIMEOUT_MILLIS : RolloutMachine.CALL_TIMEOUT_MILLIS;
+        transport.execute(() -> access.calls().call(url, request, Duration.ofMillis(timeoutMillis), reply));
     }
 
     private void conclude(CompletableFuture<Outcome> question, Outcome outcome) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,7 +31,7 @@ public final class RolloutMachine {
     public static final long CALL_TIMEOUT_MILLIS = 3_000;
     /** A member takes a change back if it hears no leader with rollouts for this long. */
     static final long LEADER_TIMEOUT_MILLIS = 60_000;
-    /** How long a start waits to learn whether the newest record is committed. */
+    /** How long a start waits to learn whether the newest record is committed, if it {@link #mayNeverHearEnough}. */
     static final long START_TIMEOUT_MILLIS = 10_000;
     private static final Answer NOT_ASKED = new Answer(0, Presence.ABSENT, "has not been asked yet", Optional.empty());
 
@@ -124,7 +125,7 @@ public final class RolloutMachine {
             lead(nowMillis, wallMillis);
         }
         if (!isInformed && member.isCaughtUp()) {
-            hasGivenUpAsking = !hasHeardEnough() && nowMillis - caughtUpMillis >= START_TIMEOUT_MILLIS;
+            hasGivenUpAsking = !hasHeardEnough() && nowMillis - caughtUpMillis >= START_TIMEOUT_MILLIS && mayNeverHearEnough();
             isInformed = hasGivenUpAsking || hasHeardEnough();
         }
         committed.filter(_ -> isInformed).ifPresent(known -> superviseTrial(known, nowMillis));
@@ -221,6 +222,16 @@ public final class RolloutMachine {
         return isEnough && (isNewest || isRunning);
     }
 
+    /**
+     * A member that has caught up has a leader and a quorum, so their reports come sooner or later. But a quorum that includes members without a record, such
+     * as those of etcd, may be unable to commit one, and a silent peer may be such a member too.
+     */
+    private boolean mayNeverHearEnough() {
+        List<PeerView> members = members();
+        return members.stream().anyMatch(peer -> peer.id() == member.leader() && peer.presence() != Presence.ABSENT)
+                && members.stream().anyMatch(peer -> peer.presence() == Presence.FOREIGN || peer.presence() == Presence.REFUSING);
+    }
+
     private void superviseTrial(ClusterRecord known, long nowMillis) {
         adoption.want(known.accepted().of(name));
         Answer leader = answers.get(member.leader());
@@ -304,7 +315,8 @@ public final class RolloutMachine {
     /** Why the member must not serve its first client yet. */
     public Optional<String> startObstacle() {
         if (!isInformed) {
-            return Optional.of("it asks the other members for the cluster's choices");
+            return Optional.of("it asks the other members for the cluster's choices" + members().stream().filter(peer -> peer.presence() == Presence.ABSENT)
+                    .map(peer -> "; " + peer.name() + " " + peer.reason()).collect(Collectors.joining()));
         }
         // Without a committed record, the member serves with the choices that it has kept.
         return trial.flatMap(MemberTrial::cleanup).or(() -> committed.flatMap(_ -> adoption.startObstacle()));

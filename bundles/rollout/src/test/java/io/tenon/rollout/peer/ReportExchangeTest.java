@@ -116,6 +116,16 @@ class ReportExchangeTest {
     }
 
     @Test
+    void slowFirstHandshakeGetsMoreTime() {
+        ReportExchange peer = answering(new NodeIdentity(2, 7), "https", VERIFIED);
+        var exchange = new ReportExchange(new NodeIdentity(1, 7), new PeerAccess(new Book("https"),
+                (_, request, limit, reply) -> reply.accept(limit.toSeconds() < 6 ? PeerAnswer.text(503, "too slow") : peer.answer(request)),
+                _ -> OptionalLong.empty(), VERIFIED), () -> { }, Runnable::run);
+        assertEquals(Presence.ABSENT, round(exchange, 0).getFirst().presence());
+        assertEquals(Presence.PRESENT, round(exchange, ReportExchange.IDLE_INTERVAL_MILLIS).getFirst().presence());
+    }
+
+    @Test
     void startingMemberIsNotTakenForEtcd() {
         assertEquals(Presence.FOREIGN, round(asking(_ -> PeerAnswer.text(404, "not found")), 0).getFirst().presence());
         ReportExchange peer = answering(new NodeIdentity(2, 7), "https", VERIFIED);

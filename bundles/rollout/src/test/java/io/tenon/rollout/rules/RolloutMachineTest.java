@@ -244,16 +244,30 @@ class RolloutMachineTest {
         assertEquals("mvstore", m(2).engine);
     }
 
-    @Test
-    void newMemberAsksAgainAfterLostAnswers() {
+    @ParameterizedTest
+    @CsvSource({"TENON", "ETCD"})
+    void newMemberAsksAgainAfterLostAnswers(Program third) {
+        cluster = start(TENON, TENON, third);
         end(cluster.set(m(1), QUOTA, "8GiB"));
         SimulatedRolloutMember added = cluster.add(TENON);
         added.losesAnswers = true;
         added.start();
-        cluster.runFor(4_000);
+        cluster.runFor(10 * RolloutMachine.START_TIMEOUT_MILLIS);
+        assertTrue(added.machine.orElseThrow().startObstacle().orElseThrow().contains("; m1 is ABSENT"));
         added.losesAnswers = false;
         cluster.runUntil(() -> added.serves);
         assertEquals("8GiB", added.values().get(QUOTA));
+    }
+
+    @Test
+    void silentMemberOfEtcdDoesNotHoldAStartForEver() {
+        cluster = start(TENON, ETCD, ETCD);
+        m(3).crash();
+        m(1).crash();
+        m(1).start();
+        cluster.elect(m(1));
+        cluster.runFor(RolloutMachine.START_TIMEOUT_MILLIS + 2_000);
+        assertTrue(m(1).serves && m(1).machine.orElseThrow().hasGivenUpAsking());
     }
 
     @Test

@@ -183,21 +183,24 @@ class RolloutIT {
 
     @Test
     @Order(8)
-    void newMemberWithoutSignersSaysWhyItsStartWaits() throws Exception {
-        String reason = "this member accepts no jar, because it has no --tenon-rollout-signers-file";
-        cluster.ok("m3", "start trouble" + NOW);
+    void newMemberWithoutSignersWaitsForTheFix() throws Exception {
+        String reason = "this member accepts no jars; start it with --tenon-rollout-signers-file";
+        String fix = "99.0.1";
+        // Without an added bundle, the member has all that it needs to serve with the shipped code.
+        cluster.ok("m3", "reset trouble" + NOW);
+        cluster.ok("m3", "deploy " + cluster.jars().patch("mvcc", fix) + NOW);
         long id = RolloutCluster.status(cluster.server("m1").endpoint()).getHeader().getMemberId();
         TenonServer replaced = cluster.replace("m1", id, "--tenon-rollout-signers-file=");
 
         Await.value(RolloutCluster.TIMEOUT, "the warning of the start", replaced::log,
                 log -> log.lines().anyMatch(line -> line.contains("the start waits") && line.contains(reason)));
         Await.value("the reason in diag", () -> replaced.shell().run("diag").ok().replaceAll("\\s+", " "),
-                diag -> diag.contains("the cluster's choices clients it cannot adopt") && diag.contains("its jar was not adopted: " + reason));
+                diag -> diag.contains("the cluster's choices clients it cannot adopt") && diag.contains(reason));
 
         replaced.shell().run("config set tenon-rollout-signers-file " + cluster.signersFile() + " --keep").ok();
         replaced.awaitReady();
         // The new value restarts the bundle that holds the start.
         String log = replaced.log();
-        assertTrue(log.substring(0, log.indexOf("ready to serve client requests")).contains(TroubleBundle.STARTED), log);
+        assertTrue(log.substring(0, log.indexOf("ready to serve client requests")).contains(fix), log);
     }
 }
