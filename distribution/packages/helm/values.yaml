@@ -105,8 +105,10 @@ tls:
     # A ConfigMap whose ca.crt has the authorities of members, in place of that of the Secret. A rotation with cert-manager needs it.
     trustedConfigMap: ""
   certManager:
-    # An issuer that fills ca.crt, such as {kind: Issuer, name: my-ca}. Every user who can get certificates from it can act as a member.
+    # The issuer for the client port. It has to fill ca.crt, such as {kind: Issuer, name: my-ca}.
     issuerRef: {}
+    # Another issuer, which signs only for the members. Every user who can get certificates from it can act as a member.
+    peerIssuerRef: {}
 
 # The Service for clients.
 service:

@@ -66,7 +66,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{/* Where the authority of the members comes from. Members with different authorities cannot reach each other. */}}
 {{- define "tenon.peerAuthority" -}}
 {{- if not .Values.tls.peer.enabled }}none
-{{- else if and .Values.tls.certManager.issuerRef (not .Values.tls.peer.existingSecret) }}issuer {{ .Values.tls.certManager.issuerRef.name }}
+{{- else if and .Values.tls.certManager.peerIssuerRef (not .Values.tls.peer.existingSecret) }}issuer {{ .Values.tls.certManager.peerIssuerRef.name }}
 {{- else }}secret {{ include "tenon.peerSecret" . }}
 {{- end -}}
 {{- end -}}

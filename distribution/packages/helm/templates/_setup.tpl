@@ -1,12 +1,14 @@
-{{/* The certificates that cert-manager, the Job or the chart makes, as a JSON array. */}}
+{{/* The certificates that cert-manager, the Job or the chart makes, as a JSON array. Only those of cert-manager have an issuer. */}}
 {{- define "tenon.certificates" -}}
 {{- $wanted := list -}}
 {{- if and .Values.tls.peer.enabled (not .Values.tls.peer.existingSecret) -}}
 {{- $peer := dict "use" "peer" "secret" (include "tenon.peerSecret" .) "commonName" (include "tenon.peerCommonName" .) "addresses" (list) -}}
+{{- $_ := set $peer "issuer" .Values.tls.certManager.peerIssuerRef -}}
 {{- $wanted = append $wanted (set $peer "names" (list (printf "*.%s" (include "tenon.domain" .)))) -}}
 {{- end -}}
 {{- if and .Values.tls.client.enabled (not .Values.tls.client.existingSecret) -}}
 {{- $client := dict "use" "client" "secret" (include "tenon.clientSecret" .) "commonName" (include "tenon.name" .) "addresses" (list "127.0.0.1") -}}
+{{- $_ := set $client "issuer" .Values.tls.certManager.issuerRef -}}
 {{- $wanted = append $wanted (set $client "names" (include "tenon.clientNames" . | fromJsonArray)) -}}
 {{- end -}}
 {{- toJson $wanted -}}

@@ -1,5 +1,5 @@
 {{- range include "tenon.certificates" . | fromJsonArray }}
-{{- if $.Values.tls.certManager.issuerRef }}
+{{- if .issuer }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
@@ -15,7 +15,7 @@ spec:
   ipAddresses: {{ toJson .addresses }}
   usages: [digital signature, key encipherment, server auth, client auth]
   privateKey: {algorithm: ECDSA, size: 256}
-  issuerRef: {{ toJson $.Values.tls.certManager.issuerRef }}
+  issuerRef: {{ toJson .issuer }}
 {{- else if not (include "tenon.setupEnabled" $) }}
 {{- $present := lookup "v1" "Secret" $.Release.Namespace .secret }}
 {{- if not (include "tenon.madeBySetup" $present) }}

@@ -17,6 +17,24 @@
 {{- if and .Values.tls.peer.allowedCommonName (not .Values.tls.peer.existingSecret) -}}
 {{- fail "tls.peer.allowedCommonName needs tls.peer.existingSecret" -}}
 {{- end -}}
+{{- $tls := .Values.tls -}}
+{{- /* A generated Secret is no default here: a rendering without access to the cluster would end the renewals of a release whose peers have this issuer. */ -}}
+{{- if and $tls.peer.enabled (not $tls.peer.existingSecret) $tls.certManager.issuerRef (not $tls.certManager.peerIssuerRef) -}}
+{{- fail "tls.certManager.issuerRef is only for the client port, because every user of an issuer can act as a member. Name an issuer that signs only for the members in tls.certManager.peerIssuerRef. If the members already run with the clients' issuer, name that one first, and rotate it as docs/secrets.md says" -}}
+{{- end -}}
+{{- if and $tls.peer.enabled $tls.client.enabled $tls.peer.existingSecret (not $tls.peer.allowedCommonName) -}}
+{{- $authorities := list -}}
+{{- range $use := list "peer" "client" -}}
+{{- $map := (get $tls $use).trustedConfigMap -}}
+{{- $name := $map | default (include (printf "tenon.%sSecret" $use) $) -}}
+{{- $kind := empty $map | ternary "Secret" "ConfigMap" -}}
+{{- /* Without access to the cluster, only the names can be compared. */ -}}
+{{- $authorities = append $authorities (lookup "v1" $kind $.Release.Namespace $name | dig "data" "ca.crt" (print $kind " " $name)) -}}
+{{- end -}}
+{{- if eq (first $authorities) (last $authorities) -}}
+{{- fail "clients and members have the same authority, so every client could act as a member. Set tls.peer.allowedCommonName to the common name of the members' certificate" -}}
+{{- end -}}
+{{- end -}}
 {{- with lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-peers" (include "tenon.name" .)) -}}
 {{- $authority := include "tenon.peerAuthority" $ -}}
 {{- /* The issuer may change while the members take their authorities from a ConfigMap, which can hold both. */ -}}

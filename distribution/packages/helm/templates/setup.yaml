@@ -9,7 +9,7 @@
 {{- end }}
 {{- $generated := dict }}
 {{- range include "tenon.certificates" . | fromJsonArray }}
-{{- if not $.Values.tls.certManager.issuerRef }}
+{{- if not .issuer }}
 {{- $_ := set $generated .use true }}
 {{- $secret := dict "name" .secret "use" (upper .use) "commonName" .commonName "hosts" (concat .names .addresses) }}
 {{- $secrets = append $secrets (merge $secret (dict "rotation" (get $rotation .use | int64) "trusted" ($rotation.clientsTrust | int64))) }}

@@ -83,7 +83,7 @@ class ArchiveRollbackIT extends UpgradeStory {
         List<String> command = new ArrayList<>(List.of(root + "/opt/tenon/bin/tenon", "--name=" + engine, "--data-dir=" + root + "/var/lib/tenon",
                 "--listen-client-urls=" + clientUrl, "--advertise-client-urls=" + clientUrl, "--listen-peer-urls=" + peerUrls.get(engine),
                 "--initial-advertise-peer-urls=" + peerUrls.get(engine), "--tenon-storage-engine=" + engine, "--tenon-backup-url=" + backupUrl(),
-                "--tenon-rollout-signers-file=" + signersFile(),
+                "--tenon-rollout-signers-file=" + signersFile(), "--peer-cert-allowed-cn=root",
                 "--initial-cluster=" + ENGINES.stream().map(name -> name + "=" + peerUrls.get(name)).collect(Collectors.joining(","))));
         for (String side : List.of("--", "--peer-")) {
             command.addAll(List.of(side + "cert-file=" + folder + "/tls.crt", side + "key-file=" + folder + "/tls.key",

@@ -25,9 +25,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the chart renders, and which values it refuses. */
 class ChartIT {
+    private static final String ISSUERS = "tls.certManager.issuerRef.name=clients,tls.certManager.peerIssuerRef.name=members";
     private static final List<String> ALL_OPTIONS = List.of("console.enabled=true", "monitoring.podMonitor=true", "monitoring.alertRules=true",
             "extraBundles.volume.configMap.name=jars", "extraBundles.names={shell}", "backup.url=s3://backups/prod", "backup.keySecret=key",
-            "backup.credentialsSecret=aws", "backup.snapshots.every=6h", "tls.certManager.issuerRef.name=ca", "tls.client.requireCertificates=true",
+            "backup.credentialsSecret=aws", "backup.snapshots.every=6h", ISSUERS, "tls.client.requireCertificates=true",
             "podAntiAffinity=required", "profile=minimal", "storageEngine=rocksdb", "runAsUser=null", "networkPolicy.enabled=true",
             "restore.from=s3://backups/prod", "rollout.accept=insecure", "rollout.locked={audit}", "rollout.signersConfigMap=keys");
 
@@ -73,7 +74,7 @@ class ChartIT {
     void valuesOfAnOlderChartRenderTheDefaults(@TempDir Path folder) throws IOException {
         Path chart = Manifests.copyChart(folder.resolve("tenon"));
         Files.copy(Path.of("src/test/resources/chart/older-values.yaml"), chart.resolve("values.yaml"), StandardCopyOption.REPLACE_EXISTING);
-        String values = "monitoring.alertRules=true,auth.existingSecret=root,tls.certManager.issuerRef.name=ca";
+        String values = "monitoring.alertRules=true,auth.existingSecret=root," + ISSUERS;
         assertEquals(Manifests.helm("template", List.of(values)).ok(), Helm.run("template", Manifests.RELEASE, chart.toString(), "--set=" + values).ok());
     }
 
@@ -151,6 +152,7 @@ class ChartIT {
         Manifests chart = Manifests.render(ALL_OPTIONS);
         List<Object> made = chart.all("Certificate").stream().map(certificate -> Manifests.at(certificate, "spec.secretName")).toList();
         assertEquals(List.of("tenon-peer-tls", "tenon-client-tls"), made);
+        assertEquals(List.of("members", "clients"), chart.all("Certificate").stream().map(each -> Manifests.at(each, "spec.issuerRef.name")).toList());
         made.forEach(secret -> assertTrue(Manifests.list(chart.pod(), "volumes").toString().contains("secretName=" + secret)));
         assertTrue(chart.arguments().contains("--peer-cert-allowed-cn=" + Manifests.at(chart.one("Certificate"), "spec.commonName")));
         assertEquals(List.of(), chart.all("Secret"));
@@ -164,7 +166,7 @@ class ChartIT {
 
     @Test
     void trustedAuthoritiesComeFromConfigMaps() {
-        Manifests chart = Manifests.render(List.of("tls.certManager.issuerRef.name=ca", "tls.client.requireCertificates=true",
+        Manifests chart = Manifests.render(List.of(ISSUERS, "tls.client.requireCertificates=true",
                 "tls.peer.trustedConfigMap=members", "tls.client.trustedConfigMap=clients"));
         assertTrue(chart.arguments().containsAll(List.of("--peer-trusted-ca-file=/etc/tenon/peer-trust/ca.crt",
                 "--trusted-ca-file=/etc/tenon/client-trust/ca.crt")));
@@ -200,6 +202,8 @@ class ChartIT {
             members=4                              | must not be greater than replicaCount
             console.enabled=true,auth.enabled=false | needs auth.enabled
             tls.client.requireCertificates=true    | an authority that can sign for your clients
+            tls.certManager.issuerRef.name=ca      | in tls.certManager.peerIssuerRef
+            tls.peer.existingSecret=own,tls.client.existingSecret=own | Set tls.peer.allowedCommonName
             restore.from=saved.db                  | a path in restore.volume
             extraBundles.names={-api-json}         | cannot leave out api-json
             extraBundles.names={-storage-mvstore}  | cannot leave out storage-mvstore

@@ -130,7 +130,7 @@ class ChartUpgradeIT {
             replicaCount=3 | uRR   | foundCluster=false     | not all members are ready: tenon-0.
             replicaCount=3 | RSR   | image.tag=next         | not all members are ready: tenon-1.
             replicaCount=3 | RRR   | tls.peer.enabled=false | the authority of the members cannot change
-            tls.certManager.issuerRef.name=a | RRR | tls.certManager.issuerRef.name=b,tls.peer.trustedConfigMap=both | the authority of the members cannot
+            tls.certManager.peerIssuerRef.name=a | RRR | tls.certManager.peerIssuerRef.name=b,tls.peer.trustedConfigMap=both | the authority of the members cannot
             replicaCount=3 | RRR   | persistence.size=20Gi  | patch pvc data-tenon-0 data-tenon-1 data-tenon-2 --patch
             replicaCount=3 | RRR   | persistence.size=17G   | cannot shrink from 16Gi to 17G
             """)
@@ -142,9 +142,21 @@ class ChartUpgradeIT {
     }
 
     @Test
+    void secretsWithOneAuthorityNeedAnAllowedName() {
+        String values = "tls.peer.existingSecret=members,tls.client.existingSecret=clients";
+        upgrade(values).ok();
+        for (String name : List.of("members", "clients")) {
+            objects.put("/api/v1/namespaces/default/secrets/" + name,
+                    JSON.toJson(Map.of("apiVersion", "v1", "kind", "Secret", "data", Map.of("ca.crt", "Y2E="))));
+        }
+        assertTrue(upgrade(values).err().contains("clients and members have the same authority"));
+        upgrade(values + ",tls.peer.allowedCommonName=member").ok();
+    }
+
+    @Test
     void issuerChangesWhileAConfigMapHasTheAuthorities() {
-        run("tls.peer.trustedConfigMap=both,tls.certManager.issuerRef.name=a", "RRR");
-        upgrade("tls.peer.trustedConfigMap=both,tls.certManager.issuerRef.name=b").ok();
+        run("tls.peer.trustedConfigMap=both,tls.certManager.peerIssuerRef.name=a", "RRR");
+        upgrade("tls.peer.trustedConfigMap=both,tls.certManager.peerIssuerRef.name=b").ok();
     }
 
     @ParameterizedTest(name = "{3}")

@@ -45,7 +45,9 @@ public final class JarTransfer {
     /** Returns at once. A piece below {@link #PIECE_BYTES} is the last one. */
     public void serve(PeerRequest request, Reply<PeerAnswer> reply) {
         Matcher query = QUERY.matcher(request.query());
-        if (!query.matches()) {
+        if (!access.trust().acceptsAnyPeer()) {
+            reply.accept(PeerAnswer.text(403, "this member cannot tell its peers from other callers"));
+        } else if (!query.matches()) {
             reply.accept(PeerAnswer.text(400, "the query has to be digest=SHA256&offset=BYTES"));
         } else if (!open.tryAcquire()) {
             reply.accept(PeerAnswer.text(503, "too many requests for jars"));

@@ -2,6 +2,7 @@ package io.tenon.rollout.peer;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.tls.TlsFlags;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Optional;
@@ -10,7 +11,8 @@ import java.util.Set;
 /**
  * From which peer URLs this member accepts choices.
  *
- * @param verifiesCertificates true if the transport checks a peer's certificate against an authority that the operator has named
+ * @param verifiesCertificates true if the transport checks a peer's certificate against an authority that the operator has named, and if no client's
+ *                             certificate passes that check. A peer gets more from a rollout than from etcd's peer port: settings, bundles and jars
  */
 public record PeerTrust(Mode mode, boolean verifiesCertificates) {
     private static final String FLAG = "tenon-rollout";
@@ -28,7 +30,13 @@ public record PeerTrust(Mode mode, boolean verifiesCertificates) {
             case "off", "false" -> Mode.OFF;
             default -> throw BadFlagException.refused("--" + FLAG + " is verified, insecure or off, not '" + config.text(FLAG) + "'");
         };
-        return new PeerTrust(mode, !config.text("peer-trusted-ca-file").isEmpty() && !config.isOn("peer-auto-tls"));
+        return new PeerTrust(mode, !config.text("peer-trusted-ca-file").isEmpty() && !config.isOn("peer-auto-tls")
+                && new TlsFlags(config.flags(), config.dataDirectory()).sharedAuthority().isEmpty());
+    }
+
+    /** False if this member takes part in no rollout, whatever the URLs of its peers are. */
+    boolean acceptsAnyPeer() {
+        return mode == Mode.INSECURE || mode == Mode.VERIFIED && verifiesCertificates;
     }
 
     /** Why this member accepts no choices from that URL, as the rest of a sentence about this member. */
@@ -38,7 +46,7 @@ public record PeerTrust(Mode mode, boolean verifiesCertificates) {
             case INSECURE -> Optional.empty();
             case VERIFIED -> verifiesCertificates && TLS_SCHEMES.contains(String.valueOf(peer.getScheme())) ? Optional.empty()
                     : Optional.of("accepts choices only from peers with a verified certificate: use https peer URLs with --peer-trusted-ca-file and without "
-                            + "--peer-auto-tls, or start all members with --" + FLAG + "=insecure");
+                            + "--peer-auto-tls, and set --peer-cert-allowed-cn if clients have the same authority; or start all members with --" + FLAG + "=insecure");
         };
     }
 }

@@ -103,7 +103,7 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
             Tls tls = tlsOfPeers(config);
             if (config.urls().listenPeer().stream().anyMatch(url -> "https".equals(url.getScheme()))) {
                 flags.sharedAuthority().ifPresent(authority -> LOG.warn("clients and members share the certificate authority \"{}\": any client's certificate "
-                        + "may act as a member; set --peer-cert-allowed-cn or --peer-cert-allowed-hostname", authority));
+                        + "may act as a member, so rollouts are refused; set --peer-cert-allowed-cn or --peer-cert-allowed-hostname", authority));
             }
             return tls;
         } catch (IOException e) {

@@ -76,8 +76,10 @@ final class RenewedCertificates {
     }
 
     List<String> memberFlags() {
-        return Stream.of("--", "--peer-").flatMap(prefix -> Stream.of(prefix + "cert-file=" + folder.resolve("current/tls.crt"),
-                prefix + "key-file=" + folder.resolve("current/tls.key"), prefix + "trusted-ca-file=" + authority(), prefix + "client-cert-auth")).toList();
+        Stream<String> files = Stream.of("--", "--peer-").flatMap(prefix -> Stream.of(prefix + "cert-file=" + folder.resolve("current/tls.crt"),
+                prefix + "key-file=" + folder.resolve("current/tls.key"), prefix + "trusted-ca-file=" + authority(), prefix + "client-cert-auth"));
+        // Only the members' certificates have this name. Their common name changes with each renewal.
+        return Stream.concat(files, Stream.of("--peer-cert-allowed-hostname=localhost")).toList();
     }
 
     /** For HTTP clients that trust only this authority. */
