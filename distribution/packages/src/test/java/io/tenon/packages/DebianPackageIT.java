@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DebianPackageIT {
     private static final String INSTALL = "dpkg --install " + DebianMachine.PACKAGES + "/" + Path.of(System.getProperty("tenon.deb")).getFileName();
     private static final String GET = "etcdctl get k --print-value-only";
+    private static final String MODE_OF_VARIABLES = "stat -c '%U %G %a' /etc/default/tenon";
 
     @TempDir
     private static Path folder;
@@ -68,6 +69,8 @@ class DebianPackageIT {
         String before = mainPid();
         assertEquals("tenon 700", machine.ok("grep -q '\\.aot$' /proc/" + before + "/maps; stat -c '%U %a' /var/lib/tenon"));
         assertTrue(machine.ok("tenon shell -c status").contains("leader"));
+        // Earlier packages have left the variables readable by all.
+        assertEquals("root tenon 640", machine.ok(MODE_OF_VARIABLES + "; chgrp root /etc/default/tenon; chmod 644 /etc/default/tenon"));
         assertEquals("util\nsnapshot\n--listen-peer-urls", machine.ok("""
                 . /usr/share/bash-completion/completions/tenon; set +e
                 offer() { COMP_WORDS=(tenon "$@") COMP_CWORD=$#; _tenon; echo ${COMPREPLY[*]}; }
@@ -78,6 +81,7 @@ class DebianPackageIT {
         assertEquals(before, machine.ok(INSTALL.replace("--install", "--unpack") + " >&2; " + health + "systemctl show tenon --property MainPID --value"));
         assertEquals("v\n# mine", machine.ok("dpkg --configure tenon >&2; " + GET + "; tail -n 1 /etc/tenon/tenon.yml"));
         assertNotEquals(before, mainPid());
+        assertEquals("root tenon 640", machine.ok(MODE_OF_VARIABLES));
         machine.ok("dpkg --remove tenon; test ! -e /usr/lib/tenon -a ! -e /proc/" + mainPid());
         assertEquals("v", machine.ok(INSTALL + " >&2; " + GET));
         assertTrue(machine.ok("sed -i 's|^data-dir:.*|&/other|' /etc/tenon/tenon.yml; systemctl restart tenon; tenon shell -c status").contains("leader"));
