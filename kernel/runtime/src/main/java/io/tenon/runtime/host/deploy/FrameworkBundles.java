@@ -186,6 +186,19 @@ record FrameworkBundles(BundleContext bundles) {
 
     /** Replaces the content of a stopped bundle. */
     static void load(Bundle bundle, BundleJar jar) throws BundleException {
+        boolean isUnresolved = bundle.getState() == Bundle.INSTALLED;
+        try {
+            update(bundle, jar);
+        } catch (BundleException failure) {
+            if (!isUnresolved) {
+                throw failure;
+            }
+            // Felix aborts an update while another thread resolves the bundle, which happens only once. Resolving it here could hang in a hook.
+            update(bundle, jar);
+        }
+    }
+
+    private static void update(Bundle bundle, BundleJar jar) throws BundleException {
         try (InputStream bytes = Files.newInputStream(jar.copy())) {
             bundle.update(bytes);
         } catch (IOException unreadable) {
