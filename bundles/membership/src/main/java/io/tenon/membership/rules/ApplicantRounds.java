@@ -34,6 +34,7 @@ public final class ApplicantRounds {
     private final Applicant applicant;
     private final Notice.Board notices;
     private final Askers askers;
+    private final Surveyor surveyor;
     private final ClientApiAdmission clientApi;
     private final FoundingPermission permission;
     private final Optional<FoundingRecovery> recovery;
@@ -55,6 +56,7 @@ public final class ApplicantRounds {
         this.applicant = applicant;
         notices = new Notice.Board(process.thread());
         askers = new Askers(process.thread());
+        surveyor = new Surveyor(process);
         clientApi = new ClientApiAdmission(process);
         permission = new FoundingPermission(process, evidence, applicant.formerClusterId(), source.map(FoundingRecovery.Recovery::source).orElse(""));
         startNanos = process.thread().nowNanos();
@@ -93,7 +95,7 @@ public final class ApplicantRounds {
         recovery.ifPresent(FoundingRecovery::onRound);
         PeerState.Peer self = process.peer(applicant.memberId());
         Survey.Question.Role role = self.isFirst() ? Survey.Question.Role.FOUNDER : Survey.Question.Role.APPLICANT;
-        Survey.take(process, self.list().urls(), new Survey.Question(self.id(), role), survey -> onSurvey(self, survey));
+        surveyor.take(self.list().urls(), new Survey.Question(self.id(), role), survey -> onSurvey(self, survey));
     }
 
     private void onSurvey(PeerState.Peer self, Survey survey) {

@@ -46,6 +46,7 @@ public final class MemberRounds {
     private final CopyCheck copies;
     private final Notice.Board notices;
     private final Askers askers;
+    private final Surveyor surveyor;
     private final Map<MemberChange.Kind, AtomicLong> changes = new EnumMap<>(MemberChange.Kind.class);
     /** An applicant has asked since the last round began. */
     private volatile boolean asked;
@@ -108,6 +109,7 @@ public final class MemberRounds {
         coordinator = new Coordinator(process.settings());
         notices = new Notice.Board(process.thread());
         askers = new Askers(process.thread());
+        surveyor = new Surveyor(process);
         Stream.of(MemberChange.Kind.values()).forEach(kind -> changes.put(kind, new AtomicLong()));
     }
 
@@ -216,7 +218,7 @@ public final class MemberRounds {
         copies.prepare(now.consensus().id(), members);
         List<String> addresses = Stream.of(list.urls().stream(), registered, heard.stream(), askersToAsk(now.consensus(), members).stream())
                 .flatMap(urls -> urls).toList();
-        Survey.take(process, addresses, Survey.Question.ofMember(now.consensus().id(), process.settings()), survey -> {
+        surveyor.take(addresses, Survey.Question.ofMember(now.consensus().id(), process.settings()), survey -> {
             ClusterView view = copies.judge(now, new ClusterView(now.clusterId(), members, list, survey));
             conclude(now, view);
             copies.objection().ifPresentOrElse(_ -> tickLater(), () -> then.accept(view));

@@ -73,9 +73,7 @@ record Survey(SortedMap<String, PeerState> answers, SortedMap<String, String> fa
 
     /** Asks all addresses at once. Called on the thread of the rules, where {@code done} gets the result after two {@link #CALL_TIMEOUT}s at the latest. */
     static void take(Surroundings process, Collection<String> addresses, Question question, Consumer<Survey> done) {
-        Round round = new Round(process, new TreeSet<>(addresses), done);
-        round.addresses.forEach(address -> round.ask(address, question));
-        round.endIfComplete();
+        new Round(process, addresses, CALL_TIMEOUT, done).begin(question);
     }
 
     /** The answers of one kind. */
@@ -117,19 +115,27 @@ record Survey(SortedMap<String, PeerState> answers, SortedMap<String, String> fa
         return Stream.concat(managed, unmanaged).findFirst();
     }
 
-    private static final class Round {
+    /** The calls of one survey. Owned by the thread of the rules. */
+    static final class Round {
         private final Surroundings process;
         private final Set<String> addresses;
+        private final Duration callTimeout;
         private final Consumer<Survey> done;
         private final Survey result = new Survey(new TreeMap<>(), new TreeMap<>());
 
-        Round(Surroundings process, Set<String> addresses, Consumer<Survey> done) {
+        Round(Surroundings process, Collection<String> addresses, Duration callTimeout, Consumer<Survey> done) {
             this.process = process;
-            this.addresses = addresses;
+            this.addresses = new TreeSet<>(addresses);
+            this.callTimeout = callTimeout;
             this.done = done;
         }
 
-        void ask(String address, Question question) {
+        void begin(Question question) {
+            addresses.forEach(address -> ask(address, question));
+            endIfComplete();
+        }
+
+        private void ask(String address, Question question) {
             call(address, question.request(), answer -> {
                 if (answer.status() == NOT_FOUND) {
                     call(address, PeerRequest.get("/members"), members -> read(address, members, PeerState::readMembers));
@@ -140,7 +146,7 @@ record Survey(SortedMap<String, PeerState> answers, SortedMap<String, String> fa
         }
 
         private void call(String address, PeerRequest request, Consumer<PeerAnswer> onAnswer) {
-            process.calls().call(URI.create(address), request, CALL_TIMEOUT, Reply.of(process.thread(), onAnswer, refusal -> {
+            process.calls().call(URI.create(address), request, callTimeout, Reply.of(process.thread(), onAnswer, refusal -> {
                 // The transport's text begins with the request.
                 result.failures.put(address, refusal.text().replaceFirst("^GET \\S+: ", ""));
                 endIfComplete();
@@ -160,7 +166,7 @@ record Survey(SortedMap<String, PeerState> answers, SortedMap<String, String> fa
             endIfComplete();
         }
 
-        void endIfComplete() {
+        private void endIfComplete() {
             if (result.answers.size() + result.failures.size() == addresses.size()) {
                 done.accept(result);
             }

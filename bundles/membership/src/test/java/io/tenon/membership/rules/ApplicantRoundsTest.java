@@ -39,6 +39,9 @@ class ApplicantRoundsTest {
 
     private final PriorityQueue<Task> tasks = new PriorityQueue<>(Comparator.comparingLong(Task::dueNanos).thenComparingLong(Task::order));
     private final Map<String, BiConsumer<PeerRequest, Reply<PeerAnswer>>> ports = new HashMap<>();
+    /** The time that a call to an address needs. */
+    private final Map<String, Duration> handshakes = new HashMap<>();
+    private Duration lastLimit = Duration.ZERO;
     private long nowNanos;
     private long scheduled;
     private PeerList list = listOf(1, 2, 3);
@@ -112,6 +115,27 @@ class ApplicantRoundsTest {
         first.isConclusive = false;
         first.startWithSource("saved.db");
         assertEquals("a recovery has begun", assertThrows(AssertionError.class, () -> pass(3)).getMessage());
+    }
+
+    @Test
+    void timeoutGrowsUntilASlowPeerAnswers() {
+        runMember(3, CLUSTER, List.of(new ClusterMember(1, List.of(url(1)), true, "", List.of()),
+                new ClusterMember(103, List.of(url(3)), false, "m3", List.of("http://m3:2379"))));
+        handshakes.put(url(3), Duration.ofSeconds(12));
+        Disk first = new Disk(1).start();
+        pass(20);
+        assertEquals(CLUSTER, first.joined);
+    }
+
+    @Test
+    void timeoutIsLimitedAndShortWhileAnotherPeerAnswers() {
+        handshakes.put(url(3), Duration.ofDays(1));
+        new Disk(1).start();
+        pass(600);
+        assertEquals(Surveyor.MAX_CALL_TIMEOUT, lastLimit);
+        runMember(2, CLUSTER, List.of());
+        pass(100);
+        assertEquals(Survey.CALL_TIMEOUT, lastLimit);
     }
 
     @Test
@@ -363,8 +387,12 @@ class ApplicantRoundsTest {
         }
 
         private void call(URI base, PeerRequest request, Duration limit, Reply<PeerAnswer> reply) {
-            assertEquals(Survey.CALL_TIMEOUT, limit);
-            ports.getOrDefault(base.toString(), (_, refused) -> refused.refuse(Refusals.SERVER_STOPPED)).accept(request, reply);
+            lastLimit = limit;
+            if (limit.compareTo(handshakes.getOrDefault(base.toString(), Duration.ZERO)) < 0) {
+                surroundings().thread().schedule(limit, () -> reply.refuse(Refusals.SERVER_STOPPED));
+            } else {
+                ports.getOrDefault(base.toString(), (_, refused) -> refused.refuse(Refusals.SERVER_STOPPED)).accept(request, reply);
+            }
         }
 
         @Override

@@ -173,18 +173,25 @@ class PeerTlsTest {
         Tls tls = Tls.of(settings("member", MUTUAL));
         Duration dialTimeout = Duration.ofMillis(200);
         try (HttpCalls calls = HttpCalls.of(tls, dialTimeout);
-                ServerSocket peer = tls.serverContext().orElseThrow().getServerSocketFactory().createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                ServerSocket peer = tls.serverContext().orElseThrow().getServerSocketFactory().createServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             URI url = URI.create("https://127.0.0.1:" + peer.getLocalPort());
             CompletableFuture<PeerAnswer> failed = PeerCallsTest.call(calls, url, PeerRequest.get("/members"));
             peer.accept().close();
             assertEquals(0, failed.get().status());
+            assertWaitsForHandshake(PeerCallsTest.call(calls, url, PeerRequest.get("/members")), peer, dialTimeout);
 
+            // The peer has restarted, and is slow again.
+            assertEquals(0, PeerCallsTest.call(calls, url, PeerRequest.get("/members")).get().status());
             CompletableFuture<PeerAnswer> answer = PeerCallsTest.call(calls, url, PeerRequest.get("/members"));
             assertThrows(TimeoutException.class, () -> answer.get(dialTimeout.multipliedBy(5).toMillis(), TimeUnit.MILLISECONDS));
-            try (Socket connection = peer.accept()) {
-                connection.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n[]".getBytes(StandardCharsets.US_ASCII));
-                assertEquals("[]", answer.get().body().toStringUtf8());
-            }
+        }
+    }
+
+    private static void assertWaitsForHandshake(CompletableFuture<PeerAnswer> answer, ServerSocket peer, Duration dialTimeout) throws Exception {
+        assertThrows(TimeoutException.class, () -> answer.get(dialTimeout.multipliedBy(5).toMillis(), TimeUnit.MILLISECONDS));
+        try (Socket connection = peer.accept()) {
+            connection.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n[]".getBytes(StandardCharsets.US_ASCII));
+            assertEquals("[]", answer.get().body().toStringUtf8());
         }
     }
 

@@ -190,7 +190,11 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
         var exchange = client().sendAsync(build(base, request, limit), BodyHandlers.limiting(BodyHandlers.ofByteArray(), MOST_ANSWER_BYTES));
         // The timeout of the request ends with the head of the answer, and a peer may vanish within the body.
         return exchange.thenApply(HttpCalls::answer).orTimeout(limit.plus(BODY_TIMEOUT).toNanos(), TimeUnit.NANOSECONDS)
-                .whenComplete((_, _) -> {
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        // The next call needs a new handshake, which may take longer than the JDK's client allows.
+                        answeredUrls.remove(base + request.path());
+                    }
                     if (!exchange.isDone()) {
                         exchange.cancel(true);
                     }
@@ -203,7 +207,7 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
      * address of a name.
      *
      * <p>That client also counts the TLS handshake in its time to connect, which a new JVM on a busy machine exceeds. So a GET uses the client, whose
-     * connections save further handshakes, only when its URL has answered before.
+     * connections save further handshakes, only when its URL has answered the last call.
      */
     private boolean isDirect(URI base, PeerRequest request) {
         return base.getHost() == null || SocketFile.of(base).isPresent() || UrlAddress.of(base).filter(hostResolver::prefersFirst).isEmpty()
