@@ -202,7 +202,7 @@ class KeyPagesIT {
         assertTrue(node.get("/gone/2").isEmpty());
         browser.click("Preview");
         browser.click("Restore 299 keys");
-        browser.awaitText("299 keys restored.");
+        browser.awaitText("The undo is incomplete: 299 keys written, 1 key in conflict.");
         assertEquals(List.of("written since", "value 2"), List.of(node.value("/gone/1"), node.value("/gone/2")));
     }
 
