@@ -7,7 +7,7 @@ const PAGES = [
   {name: 'cluster', title: 'Cluster'},
   {name: 'keys', title: 'Keys'},
   {name: 'key', under: 'keys'},
-  {name: 'namespaces', title: 'Namespaces'},
+  {name: 'namespaces', title: 'Namespaces', needsRegistry: true},
   {name: 'watch', title: 'Watch'},
   {name: 'deleted', title: 'Deleted', forRoot: true},
   {name: 'leases', title: 'Leases', forRoot: true},
@@ -56,8 +56,9 @@ class App extends LightElement {
 
   onStatus(status) {
     if (status === 401 && this.state === 'ready' && token.get()) {
-      // A signed token is refused for keys after a change of roles, and still names its user.
-      this.logOut();
+      // The login has ended: by a logout in another tab, by time, or for a JWT by a change of roles.
+      token.set('');
+      this.loadSession();
     }
     if (this.connected !== (status !== 0)) {
       this.set({connected: status !== 0});
@@ -73,7 +74,13 @@ class App extends LightElement {
 
   async loadSession() {
     try {
-      Object.assign(session, await api.get('session', {}, {signal: AbortSignal.timeout(PATIENCE_MILLIS)}));
+      const asked = token.get();
+      const answer = await api.get('session', {}, {signal: AbortSignal.timeout(PATIENCE_MILLIS)});
+      if (asked !== token.get()) {
+        // The user has logged out meanwhile.
+        return;
+      }
+      Object.assign(session, answer);
       const wasReady = this.state === 'ready';
       this.set({state: 'ready', failure: ''});
       if (!wasReady) {
@@ -83,6 +90,7 @@ class App extends LightElement {
       }
     } catch (failure) {
       if (failure.status === 401) {
+        document.title = 'Tenon';
         this.set({state: 'login', page: undefined, login: (await api.get('login').catch(() => this)).login});
       } else if (failure.status === 403) {
         this.set({state: 'refused', page: undefined, failure: failure.message});
@@ -92,6 +100,7 @@ class App extends LightElement {
 
   pages() {
     const own = PAGES.filter(page => page.forOwner ? session.right === 'owner' : !page.forRoot || session.right !== 'user')
+      .filter(page => !page.needsRegistry || session.readsRegistry)
       .map(page => ({...page, module: `./pages/${page.name}.js`}));
     return [...own, ...session.pages.map(page => ({name: `more/${page.name}`, title: page.title, module: `/contributed/${page.name}.js`}))];
   }
@@ -139,9 +148,14 @@ class App extends LightElement {
     }
   }
 
-  logOut() {
+  /** Only the node can end the login for copies of this tab. This tab forgets its token and its address even if the node fails to. */
+  async logOut() {
+    const failure = await api.post('logout', {}, {signal: AbortSignal.timeout(PATIENCE_MILLIS)}).then(() => '', refusal => refusal.status === 401 ? ''
+      : `The node has not confirmed the logout, so copies of this tab may still be logged in. Close them. (${refusal.message})`);
     token.set('');
-    this.loadSession();
+    history.replaceState(null, '', link('cluster'));
+    document.title = 'Tenon';
+    this.set({state: 'login', login: 'password', page: undefined, failure});
   }
 
   render() {

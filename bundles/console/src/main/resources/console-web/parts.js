@@ -1,5 +1,6 @@
 // Small templates that several pages use.
 import {html, nothing} from 'lit';
+import {keyName} from './key-text.js';
 
 /**
  * A table, or the text "empty" if there are no rows.
@@ -10,10 +11,11 @@ export function table(rows, columns, empty) {
   if (rows.length === 0) {
     return html`<p class="empty">${empty}</p>`;
   }
+  const content = (column, row) => column.kind === 'key' ? keyName(column.cell(row)) : column.cell(row);
   return html`<div class="table" tabindex="0"><table>
     <thead><tr>${columns.map(column => html`<th scope="col" class=${column.kind ?? ''}>${column.title}</th>`)}</tr></thead>
     <tbody>${rows.map(row => html`<tr>${columns.map(column =>
-      html`<td class=${column.kind ?? ''} data-title=${column.title}><div>${column.cell(row)}</div></td>`)}</tr>`)}</tbody>
+      html`<td class=${column.kind ?? ''} data-title=${column.title}><div>${content(column, row)}</div></td>`)}</tr>`)}</tbody>
   </table></div>`;
 }
 
@@ -41,7 +43,7 @@ export function submitted(handler) {
 }
 
 /**
- * A modal dialog, which is open for as long as it is rendered.
+ * A modal dialog, which is open for as long as it is rendered. Escape asks before it discards the text of a text area.
  *
  * @param onClose called for Escape and for the button Cancel
  */
@@ -57,12 +59,27 @@ export function dialogButtons(...buttons) {
 }
 
 customElements.define('tenon-modal', class extends HTMLElement {
+  #hasTypedText = false;
+
+  /** Listens on the window, because the focus is outside of the dialog while its content is replaced. */
+  #askBeforeEscape = event => {
+    if (event.key === 'Escape' && !event.isComposing && this.#hasTypedText) {
+      event.preventDefault();
+      if (confirm('Discard the text that you have typed?')) {
+        this.querySelector('dialog').close();
+      }
+    }
+  };
+
   connectedCallback() {
+    this.addEventListener('input', event => this.#hasTypedText ||= event.target.matches('textarea'));
+    addEventListener('keydown', this.#askBeforeEscape);
     this.opener = document.activeElement;
     this.querySelector('dialog').showModal();
   }
 
   disconnectedCallback() {
+    removeEventListener('keydown', this.#askBeforeEscape);
     this.opener?.focus();
   }
 });

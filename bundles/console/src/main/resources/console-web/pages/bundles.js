@@ -107,10 +107,10 @@ export default class BundlesPage extends Page {
     const send = ({keep}) => this.makeChange(`${stops ? 'Stopping' : 'Starting'} ${name}`, keep,
       () => api.post(`bundles/${verb.toLowerCase()}`, {bundle, keep}));
     return dialog(`${verb} ${name}?`, html`<form @submit=${submitted(send)}>
-      <p class="hint">${description}</p>
+      ${stops && !stopWarning ? nothing : html`<p class="hint">${description}</p>`}
       ${!stops ? html`<p>The bundles that it needs start too.</p>`
         : stopWarning ? html`<p class="notice error" role="alert">${stopWarning}</p>`
-        : html`<p>Requests that need this bundle wait for a few seconds and then fail, until it is started again.</p>`}
+        : html`<p>This function ends until the bundle is started again: <b>${description}</b></p>`}
       ${keepBox()}
       ${dialogButtons(html`<button class=${stops ? 'danger' : 'primary'}>${verb} ${name}</button>`)}
     </form>`, () => this.set({asked: undefined}));

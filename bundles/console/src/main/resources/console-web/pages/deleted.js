@@ -1,5 +1,6 @@
 // Recorded deletions, and the choice of those to undo: by their lines, or by a span of time.
 import {api, badge, format, html, nothing, Page, table} from 'tenon';
+import {keyContains} from '../key-text.js';
 import {undoDialog} from '../undo/dialog.js';
 import '../undo/span.js';
 
@@ -36,7 +37,7 @@ export default class DeletedPage extends Page {
   }
 
   view({deleted, warnings = []}) {
-    const found = deleted.filter(deletion => `${place(deletion)} ${deletion.what ?? ''}`.toLowerCase().includes(this.filter.toLowerCase()));
+    const found = deleted.filter(deletion => matches(deletion, this.filter));
     const routine = found.filter(deletion => deletion.routine).length;
     const listed = found.filter(deletion => this.showsRoutine || !deletion.routine);
     const lines = [...Map.groupBy(listed, deletion => deletion.burst ?? deletion.number).values()];
@@ -80,11 +81,12 @@ export default class DeletedPage extends Page {
       {title: 'Time', cell: ({line}) => when(line.at(-1))},
       {title: 'What', cell: ({line}) => html`${what(line)} ${undone(line)}`},
       {title: 'Keys', kind: 'number', cell: ({line}) => size(keys(line))},
-      {title: 'Prefix', kind: 'key', cell: ({line}) => format.text(commonPlace(line))},
+      {title: 'Key or prefix', kind: 'key', cell: ({line}) => keys(line) === 1 ? line[0].first : format.text(commonPlace(line))},
       {title: 'By', cell: ({line}) => distinct(line, deletion => deletion.by).length > 1 ? 'several' : format.text(line[0].by)},
       {title: 'Values', cell: ({line}) => distinct(line, deletion => deletion.values).map(values => html`${badge(...VALUES[values])} `)},
       {title: 'Actions', kind: 'buttons', cell: buttons},
-    ], 'No such deletion is recorded on this member. Keys that end with their lease are not listed.');
+    ], this.filter ? 'No line has this text in its prefix, its first key or its last key. Filter by the whole key or its folder, and preview those lines.'
+      : 'No such deletion is recorded on this member. Keys that end with their lease are not listed.');
   }
 
   /** Only undelete can take the values of an older snapshot, and it takes one deletion. */
@@ -124,6 +126,10 @@ const name = line => line.length > 1 ? line[0].burst : line[0].number;
 const when = ({time, recorded}) => time ? format.time(time) : `before ${format.time(recorded)}`;
 
 const place = ({prefix, namespace}) => namespace ? `${prefix.replace(/\/(namespaces|services)\/$/, '/')}*/${namespace}/` : prefix;
+
+/** A deletion has only the names of its first and last key. One of more keys may contain any key with its prefix. */
+const matches = (deletion, text) => [place(deletion), deletion.first, deletion.last, deletion.what ?? ''].some(name => keyContains(name, text))
+  || deletion.keys > 2 && text.startsWith(deletion.prefix);
 
 const size = count => count >= 100 ? badge(format.count(count), count >= 1000 ? 'error' : 'warning') : count;
 

@@ -1,5 +1,7 @@
-// The keys and folders below a prefix, all keys that begin with a text, or those that contain it. The node sends at most 500 rows.
+// The keys and folders below a prefix, all keys of a range or that begin with a text, or those that contain it. The node sends at most 500 rows.
 import {api, dialog, dialogButtons, format, go, html, link, nothing, Page, session, submitted} from 'tenon';
+import {mayWrite, permitted, rangeLine, rangeOf, readGrants} from '../access.js';
+import {keyName} from '../key-text.js';
 import '../values/editor.js';
 
 const FIRST_ROWS = 50;
@@ -12,7 +14,8 @@ const MAX_UNCONFIRMED_KEYS = 100;
 export function path(key) {
   const names = key.match(/[^/]*\/|[^/]+/g) ?? [];
   return html`<nav class="path key" aria-label="Folders"><a href=${link('keys')}>All keys</a>${names.map((name, at) =>
-    at === names.length - 1 ? html`<b>${name}</b>` : html`<a href=${link('keys', {prefix: names.slice(0, at + 1).join('')})}>${name}</a>`)}</nav>`;
+    at === names.length - 1 ? html`<b>${keyName(name)}</b>`
+      : html`<a href=${link('keys', {prefix: names.slice(0, at + 1).join('')})}>${keyName(name)}</a>`)}</nav>`;
 }
 
 export default class KeysPage extends Page {
@@ -31,7 +34,11 @@ export default class KeysPage extends Page {
   progress;
 
   get isSearch() {
-    return this.query.has('search');
+    return this.query.has('search') || this.query.has('start');
+  }
+
+  get range() {
+    return this.query.has('search') ? {prefix: this.prefix} : rangeOf(this.query);
   }
 
   get prefix() {
@@ -39,20 +46,16 @@ export default class KeysPage extends Page {
   }
 
   async load() {
-    try {
-      if (this.query.has('find')) {
-        return await this.find(this.query.get('find'));
-      }
-      const listing = await api.get(this.isSearch ? 'search' : 'folder', {prefix: this.prefix, from: this.query.get('from')});
-      // Without a key that begins so, the text was meant as a part of one. A user may lack the permission for all keys.
-      return this.isSearch && listing.keys === 0 ? await this.find(this.prefix).catch(failure => failure.status === 403 ? listing : Promise.reject(failure))
-        : listing;
-    } catch (failure) {
-      if (failure.status !== 403 || !session.user) {
-        throw failure;
-      }
-      return {grants: (await api.get('user', {name: session.user})).flatMap(role => role.grants).filter(grant => grant.access !== 'write')};
+    if (this.query.has('find')) {
+      return this.find(this.query.get('find'));
     }
+    const listing = await api.get(this.isSearch ? 'search' : 'folder', {...this.range, from: this.query.get('from')})
+      .catch(failure => failure.status === 403 && session.user ? undefined : Promise.reject(failure));
+    if (this.query.get('search') && !listing?.keys) {
+      // Without a readable key that begins so, the text was meant as a part of one.
+      return this.find(this.prefix);
+    }
+    return listing ? {...listing, isWritable: await mayWrite(this.range)} : {grants: await readGrants()};
   }
 
   /** Asks for one part of a prefix after the other, until the visitor has enough or the page is left. Returns where the rest begins. */
@@ -94,24 +97,26 @@ export default class KeysPage extends Page {
         placeholder="A prefix, or a part of a key">
       <button>Search</button>
       <button type="button" @click=${event => go('keys', {find: event.target.form.search.value})}>Find anywhere</button>
-    </form>${path(this.prefix)}${this.progress ? html`<p class="loading">${this.progress}</p>` : nothing}`;
+    </form>${this.range.start ? rangeLine(this.range) : path(this.prefix)}
+    ${this.progress ? html`<p class="loading">${this.progress}</p>` : nothing}`;
   }
 
   view(listing) {
     if (listing.grants) {
-      return permitted(listing.grants);
+      return permitted(listing.grants, (range, {scope, key}) => scope === 'key' ? link('key', {key}) : link('keys', range));
     }
     return html`
       <div class="bar"><p class="grow summary">${this.summary(listing)}</p>${listing.text === undefined ? this.buttons(listing) : nothing}</div>
       ${listing.rows.length > 0 ? html`<div class="rows" @keydown=${moveByArrows}>${this.rows(listing)}</div>`
-        : html`<p class="empty">${listing.text ? 'No key contains this text.'
+        : html`<p class="empty">${listing.text ? `No key ${session.right === 'user' ? 'that you may read ' : ''}contains this text.`
+          : this.range.start ? 'This range has no key.'
           : listing.prefix ? 'No key begins with this prefix.' : 'The store is empty.'}</p>`}
       <div class="bar">
         ${this.query.has('from') ? html`<a class="button" href=${this.pageFrom()}>First page</a>` : nothing}
         ${listing.next ? html`<a class="button" href=${this.pageFrom({from: listing.next})}>Next page</a>` : nothing}
       </div>
       ${this.editing ? html`<tenon-editor .task=${this.editing} @saved=${event => go('key', {key: event.detail})}
-        @closed=${() => this.set({editing: undefined})}></tenon-editor>` : nothing}
+        @closed=${() => this.act(async () => this.set({editing: undefined}))}></tenon-editor>` : nothing}
       ${this.deleting ? this.deleteDialog(this.deleting) : nothing}`;
   }
 
@@ -125,7 +130,7 @@ export default class KeysPage extends Page {
 
   pageFrom(from) {
     const text = this.data.text;
-    return link('keys', text === undefined ? {[this.isSearch ? 'search' : 'prefix']: this.prefix, ...from} : {find: text, ...from});
+    return link('keys', {...text !== undefined ? {find: text} : this.query.has('search') ? {search: this.prefix} : this.range, ...from});
   }
 
   summary({rows, keys, next, text}) {
@@ -139,13 +144,13 @@ export default class KeysPage extends Page {
     return `${this.query.has('from') ? 'Another' : 'First'} ${format.count(shown)} of ${format.keys(keys)}`;
   }
 
-  buttons({prefix, keys}) {
+  buttons({prefix, keys, isWritable}) {
     return html`
       <button @click=${() => this.refresh()}>Refresh</button>
       ${this.isSearch || keys === 0 ? nothing : html`<button ?disabled=${this.busy} @click=${() => this.act(() => this.countSizes())}>Show sizes</button>`}
-      <a class="button" href=${link('watch', {prefix})}>Watch</a>
-      ${session.readOnly ? nothing : html`<button @click=${() => this.set({editing: {key: prefix, isNew: true}})}>New key</button>`}
-      ${session.readOnly || !prefix || keys === 0 ? nothing : html`<button class="danger" @click=${() => this.countForDelete()}>Delete all</button>`}`;
+      <a class="button" href=${link('watch', this.range)}>Watch</a>
+      ${isWritable ? html`<button @click=${() => this.set({editing: {key: prefix, isNew: true}})}>New key</button>` : nothing}
+      ${!isWritable || !prefix || keys === 0 ? nothing : html`<button class="danger" @click=${() => this.countForDelete()}>Delete all</button>`}`;
   }
 
   row({kind, key, keys, revision}, listing) {
@@ -156,8 +161,8 @@ export default class KeysPage extends Page {
     }
     const size = this.sizes?.has(key) ? ` · ${format.bytes(this.sizes.get(key))}` : '';
     return kind === 'folder'
-      ? html`<a class="folder" href=${link('keys', {prefix: key})}><span class="key">${name}</span><small>${format.keys(keys)}${size}</small></a>`
-      : html`<a href=${link('key', {key})}><span class="key">${name}</span><small>revision ${revision}${size}</small></a>`;
+      ? html`<a class="folder" href=${link('keys', {prefix: key})}><span class="key">${keyName(name)}</span><small>${format.keys(keys)}${size}</small></a>`
+      : html`<a href=${link('key', {key})}><span class="key">${keyName(name)}</span><small>revision ${revision}${size}</small></a>`;
   }
 
   countForDelete() {
@@ -171,8 +176,8 @@ export default class KeysPage extends Page {
     });
     const isLarge = keys > MAX_UNCONFIRMED_KEYS;
     return dialog(`Delete ${format.keys(keys)}?`, html`
-      <p>All keys that begin with <b class="key">${prefix}</b> are deleted, unless one of them is written before you confirm.</p>
-      <pre class="value">${rows.slice(0, 8).map(row => row.key.slice(0, 200)).join('\n')}${keys > 8 ? '\n…' : ''}</pre>
+      <p>All keys that begin with <b class="key">${keyName(prefix)}</b> are deleted, unless one of them is written before you confirm.</p>
+      <pre class="value">${rows.slice(0, 8).map(row => [keyName(row.key.slice(0, 200)), '\n'])}${keys > 8 ? '…' : ''}</pre>
       ${isLarge ? html`<label class="confirm">Type the prefix to confirm
         <input name="confirm" class="key" spellcheck="false" autocomplete="off" @input=${event => this.set({typed: event.target.value})}></label>` : nothing}
       ${dialogButtons(html`<button class="danger" ?disabled=${isLarge && this.typed !== prefix} @click=${confirm}>Delete ${format.keys(keys)}</button>`)}`,
@@ -186,12 +191,4 @@ function moveByArrows(event) {
     event.preventDefault();
     next.focus();
   }
-}
-
-/** For a user who may not list this prefix. */
-function permitted(grants) {
-  const target = ({scope, key}) => scope === 'key' ? link('key', {key}) : link('keys', {prefix: key});
-  return html`<p class="notice warning">You may not read all keys with this prefix.</p>
-    ${grants.length === 0 ? html`<p class="empty">Your roles allow you to read no key.</p>` : html`<h2>You may read</h2>
-      <div class="rows">${grants.map(grant => html`<a href=${target(grant)}><span class="key">${grant.key}</span><small>${grant.scope}</small></a>`)}</div>`}`;
 }

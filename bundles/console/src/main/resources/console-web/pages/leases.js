@@ -1,5 +1,6 @@
 // The leases with their remaining time, and the keys of one.
 import {api, facts, format, go, html, link, nothing, Page, submitted, table} from 'tenon';
+import {keyName} from '../key-text.js';
 
 export default class LeasesPage extends Page {
   heading = 'Leases';
@@ -36,5 +37,5 @@ function all({total, leases}) {
 function one(lease) {
   return html`${facts({'TTL': format.seconds(lease.ttlSeconds), 'Remaining': remaining(lease), 'Keys': format.count(lease.totalKeys)})}
     ${lease.totalKeys > lease.keys.length ? html`<p class="summary">First ${lease.keys.length} of ${format.keys(lease.totalKeys)}</p>` : nothing}
-    ${table(lease.keys, [{title: 'Key', kind: 'key', cell: ({key}) => html`<a href=${link('key', {key})}>${key}</a>`}], 'No key has this lease.')}`;
+    ${table(lease.keys, [{title: 'Key', kind: 'key', cell: ({key}) => html`<a href=${link('key', {key})}>${keyName(key)}</a>`}], 'No key has this lease.')}`;
 }

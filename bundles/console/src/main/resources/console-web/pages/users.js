@@ -1,5 +1,7 @@
 // Users and roles, and what each is allowed to do. Users without the role root see themselves only.
 import {api, badge, html, link, nothing, Page, session, submitted, table} from 'tenon';
+import {rangeText} from '../access.js';
+import {keyName} from '../key-text.js';
 
 const MOST_NAMES = 500;
 const ACCESS = {read: 'read', write: 'write', readwrite: 'read and write'};
@@ -49,25 +51,15 @@ export default class UsersPage extends Page {
         <input name="key" class="key grow" required spellcheck="false" aria-label="Key" placeholder="A key"><button>Check</button>
       </form>
       <p role="status">${this.allowed ? html`${user} ${verdict(this.allowed.read, 'read')} and ${verdict(this.allowed.write, 'write')}
-        <span class="key">${this.allowed.key}</span>` : nothing}</p>`;
+        <span class="key">${keyName(this.allowed.key)}</span>` : nothing}</p>`;
   }
-}
-
-function keys({scope, key, end}) {
-  const name = text => html`<b class="key">${text}</b>`;
-  return {
-    'key': html`the key ${name(key)}`,
-    'prefix': key ? html`keys that begin with ${name(key)}` : 'all keys',
-    'range': html`keys from ${name(key)} up to, but not including ${name(end)}`,
-    'from key': html`keys from ${name(key)} on`,
-  }[scope];
 }
 
 function permissions(roles) {
   const grants = roles.flatMap(role => role.grants.map(grant => ({...grant, role: role.name})));
   return html`${table(grants.slice(0, MOST_NAMES), [
     {title: 'Access', cell: grant => ACCESS[grant.access]},
-    {title: 'Keys', cell: keys},
+    {title: 'Keys', cell: rangeText},
     {title: 'By the role', cell: grant => grant.role},
   ], 'No key may be read or written.')}
   ${grants.length > MOST_NAMES ? html`<p class="summary">First ${MOST_NAMES} of ${grants.length} permissions</p>` : nothing}

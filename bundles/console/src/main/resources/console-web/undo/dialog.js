@@ -1,5 +1,6 @@
 // The dialog of every undo: preview, write, result. It fires "closed"; after a write the detail is its outcome, {kind, text}.
 import {api, badge, command, dialog, dialogButtons, format, html, LightElement, nothing, session, submitted, table} from 'tenon';
+import {keyName} from '../key-text.js';
 
 /** As many as the node sends. */
 const PAGE_ITEMS = 100;
@@ -158,7 +159,8 @@ function risks({risks: sentences, diffs, overwritten}) {
   const line = text => html`<div class=${{'-': 'removed', '+': 'added'}[text[0]] ?? ''}>${text.slice(2)}</div>`;
   return html`${sentences.length > 0 ? html`<div class="notice warning risks"><b>Check first</b>
       ${sentences.map(text => html`<div class="sentence">${text}</div>`)}</div>` : nothing}
-    ${diffs.map(({key, lines}, at) => html`<details ?open=${at < MAX_OPEN_DIFFS}><summary class="key">${key} <small>(- now, + afterwards)</small></summary>
+    ${diffs.map(({key, lines}, at) => html`<details ?open=${at < MAX_OPEN_DIFFS}>
+      <summary class="key">${keyName(key)} <small>(- now, + afterwards)</small></summary>
       <div class="diff">${lines.map(line)}</div></details>`)}
     ${diffs.length === PAGE_ITEMS ? html`<p class="hint">These are the first of ${format.count(overwritten)} diffs. The filter shows others.</p>` : nothing}`;
 }
@@ -185,7 +187,7 @@ function items(list, first = []) {
     ...first,
     {title: 'Outcome', cell: item => badge(item.detail === 'deletion' ? 'delete' : item.outcome, OUTCOMES[item.outcome])},
     ...list.some(item => item.kind) ? [{title: 'Kind', cell: item => item.kind}] : [],
-    {title: 'Key', kind: 'key', cell: item => html`${item.key}${item.reason ? html`<br><small class="reason">${item.reason}</small>` : nothing}`},
+    {title: 'Key', kind: 'key', cell: item => html`${keyName(item.key)}${item.reason ? html`<br><small class="reason">${item.reason}</small>` : nothing}`},
   ], 'No key matches.')}</div>`;
 }
 

@@ -1,6 +1,7 @@
 // The dialog that writes a key: edit, review the difference, save. It fires "saved" with the key, or "closed".
 import {api, dialog, dialogButtons, format, html, LightElement, nothing, submitted} from 'tenon';
-import {editable} from './bytes.js';
+import {keyName} from '../key-text.js';
+import {editable, equal} from './bytes.js';
 import {loadValue} from './forms.js';
 import {valueDifference} from './view.js';
 
@@ -35,6 +36,8 @@ class Editor extends LightElement {
   review;
   notice;
   busy = false;
+  /** Whether the key turned out to have the draft as its value. */
+  isStored = false;
 
   connectedCallback() {
     super.connectedCallback();
@@ -60,8 +63,12 @@ class Editor extends LightElement {
 
   async take(fields, form) {
     if (this.task.isNew) {
-      // A conflict may have loaded the value of the key that was named before.
-      Object.assign(this, {key: fields.key, base: ABSENT});
+      const {start, write} = await api.get('access', {start: fields.key});
+      if (!write) {
+        throw new Error(`You may not write the key ${start}.`);
+      }
+      // The review shows the name as the node has read it. A conflict may have loaded the value of the key that was named before.
+      Object.assign(this, {key: start, base: ABSENT});
     }
     this.draft = fields.file.name ? new Uint8Array(await fields.file.arrayBuffer()) : form?.toBytes(fields.text.replaceAll('\r\n', '\n')) ?? this.draft;
     await this.compare();
@@ -75,24 +82,30 @@ class Editor extends LightElement {
       if (failure.status !== 409) {
         throw failure;
       }
+      const expected = this.base.revision;
       this.base = await currentValue(this.key);
+      // The answer to an earlier Save may have been lost.
+      this.isStored = this.base.revision > 0 && equal(this.base.bytes, this.draft);
       await this.compare();
-      throw new Error(`Nothing was written: the key was ${this.base.revision ? 'written' : 'deleted'} by somebody else. `
-        + 'The difference is now that to its current value.');
+      if (!this.isStored) {
+        const reason = !expected ? 'the key exists' : `the key was ${this.base.revision ? 'changed' : 'deleted'} since you opened it`;
+        throw new Error(`Nothing was written: ${reason}. The difference is now that to its current value.`, {cause: failure});
+      }
     }
   }
 
   render() {
     const notice = this.notice ? html`<p class="notice error" role="alert">${this.notice}</p>` : nothing;
     const title = this.review ? 'Review the change' : this.task.isNew ? 'New key' : 'Edit the value';
-    return dialog(title, html`${notice}${this.review ? this.reviewing() : this.editing()}`, () => this.dispatchEvent(new Event('closed')));
+    const content = this.isStored ? this.stored() : this.review ? this.reviewing() : this.editing();
+    return dialog(title, html`${notice}${content}`, () => this.dispatchEvent(new Event('closed')));
   }
 
   editing() {
     const form = this.draft.length <= MOST_EDITED_BYTES ? editable(this.draft) : undefined;
     return html`<form class="stack" @submit=${submitted(fields => this.attempt(() => this.take(fields, form)))}>
       ${this.task.isNew ? html`<label>Key <input name="key" class="key" .value=${this.key} required spellcheck="false"></label>`
-        : html`<p class="key">${this.key}</p>`}
+        : html`<p class="key">${keyName(this.key)}</p>`}
       ${form ? html`<label>Value, as ${form.name} <textarea name="text" rows="14" spellcheck="false" .value=${form.text}></textarea></label>`
         : html`<p class="hint">The value is too large to be edited here.</p>`}
       <label>${form ? 'Or take' : 'Take'} the value from a file <input name="file" type="file"></label>
@@ -102,9 +115,15 @@ class Editor extends LightElement {
 
   reviewing() {
     const before = this.base.revision ? `${format.bytes(this.base.bytes.length)} of revision ${this.base.revision}` : 'No value';
-    return html`<p class="key">${this.key}</p><p class="hint">${before} → ${format.bytes(this.draft.length)}</p>${this.review}
+    return html`<p class="key">${keyName(this.key)}</p><p class="hint">${before} → ${format.bytes(this.draft.length)}</p>${this.review}
       ${dialogButtons(this.task.draft ? nothing : html`<button @click=${() => this.set({review: undefined, notice: undefined})}>Back</button>`,
         html`<button class="primary" ?disabled=${this.busy} @click=${() => this.attempt(() => this.save())}>Save</button>`)}`;
+  }
+
+  stored() {
+    return html`<p class="key">${keyName(this.key)}</p>
+      <p class="notice good" role="status">The key has this value already, since revision ${this.base.revision}.</p>
+      <div class="bar end"><button class="primary" @click=${event => event.target.closest('dialog').close()}>Close</button></div>`;
   }
 
   updated() {

@@ -8,6 +8,7 @@ import io.tenon.console.http.Caller.User.Anonymous;
 import io.tenon.console.http.ConsoleChoice;
 import io.tenon.console.http.ConsolePort;
 import io.tenon.console.http.ConsolePort.Mode;
+import io.tenon.console.http.Logins;
 import io.tenon.console.http.WebFiles;
 import io.tenon.console.node.MetricHistory;
 import io.tenon.spi.console.PageSource;
@@ -17,10 +18,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +48,6 @@ import org.slf4j.LoggerFactory;
 @Component(service = Console.class, immediate = true, property = {"osgi.command.scope=console", "osgi.command.function=open"})
 public final class Console {
     private static final Logger LOG = LoggerFactory.getLogger(Console.class);
-    private static final int TOKEN_BYTES = 24;
 
     private final NodeServices node;
     private final List<MetricSource> metricSources = new CopyOnWriteArrayList<>();
@@ -57,6 +55,7 @@ public final class Console {
     private final MetricHistory metrics = new MetricHistory(() -> metricSources, InstantSource.system());
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("tenon-console-charts").factory());
+    private final Logins logins = new Logins();
     private final List<ConsolePort> ports = new ArrayList<>();
     /** Made for the first port. */
     private Optional<ConsolePort.Site> site = Optional.empty();
@@ -100,7 +99,8 @@ public final class Console {
             Optional<Tls> tls = choice.certificate().isPresent() ? Optional.of(tls(choice.certificate().get())) : Optional.empty();
             // The flags of the client ports can change while this port stays open.
             Supplier<Anonymous> anonymous = () -> choice.anonymous(node.config.flags(), node.config.dataDirectory());
-            listen(UrlAddress.of(choice.url()).orElseThrow().resolve(), tls, token -> new Caller.User(node.gate, anonymous.get(), token), Mode.READ_WRITE);
+            listen(UrlAddress.of(choice.url()).orElseThrow().resolve(), tls,
+                    token -> new Caller.User(node.gate, anonymous.get(), logins.etcdToken(token)), Mode.READ_WRITE);
             LOG.info("serving the console url={}", choice.url());
             if (node.gate.isOpen()) {
                 LOG.warn(anonymous.get() == Anonymous.ADMITTED
@@ -129,9 +129,7 @@ public final class Console {
      * @param mode the name of a {@link Mode}
      */
     public void open(CommandSession session, int port, String mode) throws IOException, InterruptedException {
-        byte[] random = new byte[TOKEN_BYTES];
-        new SecureRandom().nextBytes(random);
-        String secret = Base64.getUrlEncoder().encodeToString(random);
+        String secret = Logins.newToken();
         ConsolePort opened = listen(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), Optional.empty(),
                 token -> new Caller.Owner(node.gate, node.proposals, secret, token), Mode.valueOf(mode));
         int number = opened.number();
@@ -152,7 +150,7 @@ public final class Console {
             throw new IOException("the bundle console stops");
         }
         if (site.isEmpty()) {
-            site = Optional.of(new ConsolePort.Site(new WebFiles(() -> pages), new ConsoleApi(node, metrics, () -> pages).routes()));
+            site = Optional.of(new ConsolePort.Site(new WebFiles(() -> pages), new ConsoleApi(node, metrics, () -> pages, logins).routes()));
         }
         var port = new ConsolePort(address, tls, site.get(), new ConsolePort.Rules(callers, mode, node.memory, node.calls));
         ports.add(port);

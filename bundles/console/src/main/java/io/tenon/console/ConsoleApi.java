@@ -7,6 +7,7 @@ import static io.tenon.console.http.Route.Right.ROOT;
 import static io.tenon.console.http.Route.Right.USER;
 import static io.tenon.console.http.Route.json;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.command.OperatorCommands;
 import io.tenon.api.history.RestoreRequest.Mode;
@@ -14,6 +15,8 @@ import io.tenon.api.status.BundleFaults;
 import io.tenon.console.http.ApiException;
 import io.tenon.console.http.Caller;
 import io.tenon.console.http.Exchange;
+import io.tenon.console.http.KeyRange;
+import io.tenon.console.http.Logins;
 import io.tenon.console.http.Route;
 import io.tenon.console.keys.Accounts;
 import io.tenon.console.keys.KeyFolders;
@@ -41,13 +44,18 @@ final class ConsoleApi {
     /** The shell asks the leader about each one. */
     private static final int MAX_LEASES = 200;
     private static final int MAX_LEASE_KEYS = 500;
+    private static final KeyRange REGISTRY = KeyRange.ofPrefix(ByteString.copyFromUtf8("/registry/"));
 
     private final NodeServices node;
     private final MetricHistory metrics;
     private final Supplier<List<PageSource>> pages;
+    private final Accounts accounts;
 
-    /** @param user empty for the owner, and while authentication is off */
-    record Session(String member, String user, Route.Right right, boolean readOnly, List<Page> pages, boolean clientCertificates) {
+    /**
+     * @param user          empty for the owner, and while authentication is off
+     * @param readsRegistry whether the caller may read all objects of Kubernetes
+     */
+    record Session(String member, String user, Route.Right right, boolean readOnly, List<Page> pages, boolean clientCertificates, boolean readsRegistry) {
     }
 
     record Page(String name, String title) {
@@ -57,10 +65,11 @@ final class ConsoleApi {
     record Entrance(String login) {
     }
 
-    ConsoleApi(NodeServices node, MetricHistory metrics, Supplier<List<PageSource>> pages) {
+    ConsoleApi(NodeServices node, MetricHistory metrics, Supplier<List<PageSource>> pages, Logins logins) {
         this.node = node;
         this.metrics = metrics;
         this.pages = pages;
+        accounts = new Accounts(node.auth, node.gate, node.proposals, logins);
     }
 
     List<Route> routes() {
@@ -68,14 +77,15 @@ final class ConsoleApi {
     }
 
     private List<Route> accountRoutes() {
-        var accounts = new Accounts(node.auth, node.gate, node.proposals);
         return List.of(
                 json(GET, "login", ANYONE, exchange -> new Entrance(exchange.caller() instanceof Caller.Owner ? "token" : "password")),
                 json(POST, "login", ANYONE, accounts::logIn),
+                json(POST, "logout", USER, accounts::logOut),
                 json(GET, "session", USER, this::session),
                 json(GET, "accounts", ROOT, accounts::names),
                 json(GET, "user", USER, accounts::user),
                 json(GET, "role", USER, accounts::role),
+                json(GET, "access", USER, accounts::access),
                 json(GET, "allowed", ROOT, accounts::allowed));
     }
 
@@ -84,7 +94,7 @@ final class ConsoleApi {
         var reads = new KeyReads(node.keys, node.recovery);
         var writes = new KeyWrites(node.keys, () -> node.config.limits().maxRequestBytes());
         var undeletions = new Undeletions(node.recovery, node.keys);
-        var scans = new KeyScans(node.keys);
+        var scans = new KeyScans(node.keys, accounts);
         OperatorCommands commands = node.commands;
         return List.of(
                 json(GET, "folder", USER, folders::children),
@@ -151,7 +161,8 @@ final class ConsoleApi {
         String user = caller.admit(new Demand.User()).call().caller().getUsername();
         Route.Right right = caller instanceof Caller.Owner ? OWNER : caller.isRoot() ? ROOT : USER;
         List<Page> more = right == USER ? List.of() : pages.get().stream().map(ConsoleApi::navigationEntry).toList();
-        return new Session(node.config.name(), user, right, exchange.isReadOnly(), more, node.config.isOn("client-cert-auth"));
+        return new Session(node.config.name(), user, right, exchange.isReadOnly(), more, node.config.isOn("client-cert-auth"),
+                caller.may(REGISTRY.toRead()));
     }
 
     /** No page of the console opens without the session, so a faulty title must not fail it. */

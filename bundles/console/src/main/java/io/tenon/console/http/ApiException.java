@@ -1,12 +1,16 @@
 package io.tenon.console.http;
 
 import io.tenon.api.Refusal;
+import io.tenon.api.Refusals;
 import io.tenon.api.StatusCode;
+import java.util.Set;
 import org.eclipse.jetty.http.HttpStatus;
 
 /** A request is refused. The page shows the message. */
 public final class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1L;
+    private static final Set<Refusal> UNCONFIRMED = Set.of(Refusals.NO_LEADER, Refusals.REQUEST_TIMED_OUT,
+            Refusals.REQUEST_TIMED_OUT_POSSIBLY_DUE_TO_PREVIOUS_LEADER_FAILURE, Refusals.REQUEST_TIMED_OUT_POSSIBLY_DUE_TO_CONNECTION_LOST);
 
     private final int status;
 
@@ -28,6 +32,10 @@ public final class ApiException extends RuntimeException {
 
     /** A refusal of the node, with etcd's text. */
     static ApiException of(Refusal refusal) {
+        if (refusal.code() == StatusCode.DEADLINE_EXCEEDED || UNCONFIRMED.contains(refusal)) {
+            return unavailable("The cluster has not confirmed the request, perhaps because it has no quorum: see the page Cluster. "
+                    + "A change may still be applied later. (" + refusal.text() + ")");
+        }
         return new ApiException(switch (refusal.code()) {
             case UNAUTHENTICATED -> HttpStatus.UNAUTHORIZED_401;
             case PERMISSION_DENIED -> HttpStatus.FORBIDDEN_403;

@@ -35,8 +35,13 @@ public sealed interface Caller {
 
     /** True for the role {@code root} and the owner, and for every caller while authentication is off. */
     default boolean isRoot() throws InterruptedException {
+        return may(new Demand.Admin());
+    }
+
+    /** Whether the caller has this permission now. */
+    default boolean may(Demand demand) throws InterruptedException {
         try {
-            admit(new Demand.Admin());
+            admit(demand);
             return true;
         } catch (RefusedException refused) {
             if (refused.refusal().equals(Refusals.PERMISSION_DENIED)) {
@@ -110,7 +115,7 @@ public sealed interface Caller {
     /**
      * A request to the port of {@code --tenon-console-url}, by one of etcd's users.
      *
-     * @param token as etcd's clients send it
+     * @param token etcd's token for the caller's login; empty without one
      */
     record User(Gate gate, Anonymous anonymous, String token) implements Caller {
         /** Beside an invalid token: none at all, that of a deleted user, and a signed one from before a change of users or roles. */

@@ -113,8 +113,12 @@ public final class Exchange implements AutoCloseable {
     }
 
     public Caller caller() {
-        String header = Optional.ofNullable(request.getHeaders().get(HttpHeader.AUTHORIZATION)).orElse("");
-        return rules.callers().apply(header.replaceFirst("^Bearer ?", ""));
+        return rules.callers().apply(token());
+    }
+
+    /** As the request has it; empty if it has none. */
+    public String token() {
+        return Optional.ofNullable(request.getHeaders().get(HttpHeader.AUTHORIZATION)).orElse("").replaceFirst("^Bearer ?", "");
     }
 
     public boolean isReadOnly() {
@@ -142,6 +146,11 @@ public final class Exchange implements AutoCloseable {
     /** A parameter in the form of {@link KeyText}. */
     public ByteString key(String name) {
         return KeyText.parse(text(name));
+    }
+
+    /** The keys from the parameter {@code start} up to {@code end}, or else those with the parameter {@code prefix}. */
+    public KeyRange range() {
+        return text("start").isEmpty() ? KeyRange.ofPrefix(key("prefix")) : new KeyRange(key("start"), key("end"));
     }
 
     /** A parameter that must be there. */

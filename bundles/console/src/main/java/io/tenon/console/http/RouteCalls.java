@@ -42,8 +42,9 @@ final class RouteCalls {
         try {
             return switch (operation(route)) {
                 case "GET key", "GET value", "GET decoded", "GET history" -> List.of(KeyAccess.of(Use.READ, exchange.key("key"), ByteString.EMPTY));
-                case "GET folder", "GET search", "GET find", "GET sizes" -> List.of(prefix(Use.READ, exchange, Branch.ALWAYS));
-                case "GET watch" -> List.of(prefix(Use.WATCH, exchange, Branch.ALWAYS));
+                case "GET folder", "GET find", "GET sizes" -> List.of(prefix(Use.READ, exchange, Branch.ALWAYS));
+                case "GET search" -> List.of(KeyAccess.of(Use.READ, exchange.range().first(), exchange.range().end()));
+                case "GET watch" -> List.of(KeyAccess.of(Use.WATCH, exchange.range().first(), exchange.range().end()));
                 case "PUT key" -> List.of(new KeyAccess(Use.PUT, exchange.key("key"), ByteString.EMPTY, bodyBytes(exchange), Branch.SUCCESS));
                 case "DELETE key" -> List.of(new KeyAccess(Use.DELETE, exchange.key("key"), ByteString.EMPTY, 0, Branch.SUCCESS));
                 case "DELETE folder" -> List.of(prefix(Use.DELETE, exchange, Branch.SUCCESS));

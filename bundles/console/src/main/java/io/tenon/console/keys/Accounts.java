@@ -15,6 +15,8 @@ import io.tenon.api.proposal.Proposals;
 import io.tenon.console.http.ApiException;
 import io.tenon.console.http.Caller;
 import io.tenon.console.http.Exchange;
+import io.tenon.console.http.KeyRange;
+import io.tenon.console.http.Logins;
 import io.tenon.wire.authpb.Permission;
 import io.tenon.wire.etcdserverpb.AuthRoleGetRequest;
 import io.tenon.wire.etcdserverpb.AuthRoleGetResponse;
@@ -33,7 +35,9 @@ import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /** etcd's users and roles. As in etcd, each question about them is an entry of the log, and its permission is checked when that is applied. Thread-safe. */
 public final class Accounts {
@@ -42,6 +46,7 @@ public final class Accounts {
     private final Auth auth;
     private final Gate gate;
     private final Proposals proposals;
+    private final Logins logins;
 
     record Login(String token) {
     }
@@ -61,10 +66,15 @@ public final class Accounts {
     record Allowed(boolean read, boolean write) {
     }
 
-    public Accounts(Auth auth, Gate gate, Proposals proposals) {
+    /** @param start the first key, as it was understood */
+    record Access(ByteString start, boolean write) {
+    }
+
+    public Accounts(Auth auth, Gate gate, Proposals proposals, Logins logins) {
         this.auth = auth;
         this.gate = gate;
         this.proposals = proposals;
+        this.logins = logins;
     }
 
     /** The body is the password. */
@@ -74,7 +84,17 @@ public final class Accounts {
         }
         String password = new String(exchange.body(MOST_PASSWORD_BYTES, "the limit for a password").readAllBytes(), StandardCharsets.UTF_8);
         AuthenticateRequest request = AuthenticateRequest.newBuilder().setName(exchange.text("user")).setPassword(password).build();
-        return new Login(ReplyFuture.<AuthenticateResponse>of(reply -> auth.authenticate(request, NodeOwner.READER, reply)).getToken());
+        AuthenticateResponse response = ReplyFuture.of(reply -> auth.authenticate(request, NodeOwner.READER, reply));
+        return new Login(logins.begin(request.getName(), response.getToken()));
+    }
+
+    /** Makes the token of the request invalid. */
+    public Object logOut(Exchange exchange) {
+        if (exchange.caller() instanceof Caller.Owner) {
+            throw ApiException.badRequest("this console has no logins; end bin/tenon console to close it");
+        }
+        logins.end(exchange.token());
+        return Map.of();
     }
 
     /** The names of all users and roles. */
@@ -87,9 +107,11 @@ public final class Accounts {
 
     /** The roles of a user, with their permissions. Users may ask about themselves. */
     public Object user(Exchange exchange) throws InterruptedException {
-        CallContext caller = exchange.caller().writer();
-        AuthUserGetResponse user = ask(AuthUserGetResponse.class,
-                caller.entry().setAuthUserGet(AuthUserGetRequest.newBuilder().setName(exchange.text("name"))));
+        return roles(exchange.caller().writer(), exchange.text("name"));
+    }
+
+    private List<Role> roles(CallContext caller, String userName) throws InterruptedException {
+        AuthUserGetResponse user = ask(AuthUserGetResponse.class, caller.entry().setAuthUserGet(AuthUserGetRequest.newBuilder().setName(userName)));
         List<Role> roles = new ArrayList<>();
         for (String name : user.getRolesList()) {
             roles.add(role(caller, name));
@@ -116,6 +138,22 @@ public final class Accounts {
         Scope scope = end.isEmpty() ? Scope.KEY : end.equals(KeyPrefix.end(key)) ? Scope.PREFIX
                 : end.equals(KeyPrefix.UNBOUNDED) ? Scope.FROM_KEY : Scope.RANGE;
         return new Grant(permission.getPermType(), scope, key, end);
+    }
+
+    /** The parts of a range that the caller may read, ordered by their first keys. They may overlap. */
+    List<KeyRange> readableParts(Caller caller, KeyRange range) throws InterruptedException {
+        if (caller.may(range.toRead())) {
+            return List.of(range);
+        }
+        return roles(caller.writer(), caller.name()).stream().flatMap(role -> role.grants.stream()).filter(grant -> grant.access != Permission.Type.WRITE)
+                .flatMap(grant -> new KeyRange(grant.key, grant.end).intersection(range).stream())
+                .sorted(Comparator.comparing(KeyRange::first, ByteString.unsignedLexicographicalComparator())).toList();
+    }
+
+    /** Whether the caller may change all keys of a range in the console, whose writes also read them. */
+    public Object access(Exchange exchange) throws InterruptedException {
+        KeyRange range = exchange.range();
+        return new Access(range.first(), exchange.caller().may(range.toRead()) && exchange.caller().may(range.toWrite()));
     }
 
     /** Whether a user may read and write a key. The gate answers, as it would to a client of this user. */

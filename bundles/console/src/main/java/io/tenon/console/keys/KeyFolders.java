@@ -6,6 +6,7 @@ import io.tenon.api.kv.KeyValues;
 import io.tenon.api.kv.RangeResult;
 import io.tenon.console.http.ApiException;
 import io.tenon.console.http.Exchange;
+import io.tenon.console.http.KeyRange;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,29 +56,29 @@ public final class KeyFolders {
 
     /** The keys and folders directly below a prefix. */
     public Object children(Exchange exchange) throws Exception {
-        return list(exchange, Depth.CHILDREN);
+        return list(exchange, KeyRange.ofPrefix(exchange.key("prefix")), Depth.CHILDREN);
     }
 
-    /** All keys with a prefix. */
+    /** All keys with a prefix, or of a range. */
     public Object search(Exchange exchange) throws Exception {
-        return list(exchange, Depth.ALL);
+        return list(exchange, exchange.range(), Depth.ALL);
     }
 
-    private Listing list(Exchange exchange, Depth depth) throws Exception {
-        ByteString prefix = exchange.key("prefix");
+    private Listing list(Exchange exchange, KeyRange range, Depth depth) throws Exception {
         ByteString from = exchange.key("from");
-        if (prefix.size() > MOST_KEY_BYTES || !from.isEmpty() && !from.startsWith(prefix)) {
+        if (Math.max(range.first().size(), range.end().size()) > MOST_KEY_BYTES || !from.isEmpty() && !range.contains(from)) {
             throw ApiException.badRequest("a prefix has at most " + MOST_KEY_BYTES + " bytes, and the parameter from begins with it");
         }
-        return exchange.caller().read(StoredKeys.toReadPrefix(prefix), () -> list(prefix, from.isEmpty() ? prefix : from, depth));
+        return exchange.caller().read(range.toRead(), () -> list(range, exchange.key("prefix"), from.isEmpty() ? range.first() : from, depth));
     }
 
-    Listing list(ByteString prefix, ByteString first, Depth depth) throws InterruptedException {
-        ByteString end = KeyPrefix.end(prefix);
-        RangeResult all = keys.seek(prefix, end, 1);
+    /** @param prefix the folder whose children the rows are */
+    Listing list(KeyRange range, ByteString prefix, ByteString first, Depth depth) throws InterruptedException {
+        ByteString end = range.end();
+        RangeResult all = keys.seek(range.first(), end, 1);
         List<Row> rows = new ArrayList<>();
         long bytes = 0;
-        RangeResult found = first.equals(prefix) ? all : keys.seek(first, end, 1);
+        RangeResult found = KeyPrefix.first(first).equals(range.first()) ? all : keys.seek(first, end, 1);
         for (int at = 0; at < found.kvs().size();) {
             Row row = row(StoredKeys.parse(found.kvs().get(at)), prefix, depth);
             if (rows.size() == MOST_ROWS || bytes >= MOST_PAGE_BYTES) {

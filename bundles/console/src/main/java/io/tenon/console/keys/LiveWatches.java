@@ -7,12 +7,14 @@ import io.tenon.api.auth.Admission;
 import io.tenon.api.auth.Demand;
 import io.tenon.api.call.CallOutcome;
 import io.tenon.api.history.KeyRecovery;
-import io.tenon.api.kv.KeyPrefix;
 import io.tenon.api.watch.WatchReply;
 import io.tenon.api.watch.WatchSink;
 import io.tenon.api.watch.WatchStream;
 import io.tenon.api.watch.Watches;
+import io.tenon.commands.KeyText;
+import io.tenon.console.http.Caller;
 import io.tenon.console.http.Exchange;
+import io.tenon.console.http.KeyRange;
 import io.tenon.wire.etcdserverpb.WatchCreateRequest;
 import io.tenon.wire.mvccpb.Event;
 import java.io.IOException;
@@ -21,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Sends the changes of a prefix to a page, ten times a second. A watch keeps its thread until the page disconnects. Thread-safe. */
+/** Sends the changes of a range to a page, ten times a second. A watch keeps its thread until the page disconnects. Thread-safe. */
 public final class LiveWatches {
     private static final long BATCH_MILLIS = 100;
     /** A line without events, each second, shows that the page is gone. */
@@ -33,7 +35,7 @@ public final class LiveWatches {
     private final KeyRecovery recovery;
 
     /** @param preview the beginning of the value, or the kind and state of an object */
-    record Change(Event.EventType type, ByteString key, long revision, int sizeBytes, ByteString preview) {
+    record Change(Event.EventType type, ByteString key, long revision, int sizeBytes, String preview) {
     }
 
     /** @param next the revision from which a new watch misses no later line; 0 until this one is created */
@@ -47,10 +49,11 @@ public final class LiveWatches {
 
     /** Watches from the parameter {@code revision} on, or from now. */
     public void watch(Exchange exchange) throws IOException, InterruptedException {
-        ByteString prefix = exchange.key("prefix");
-        WatchCreateRequest request = WatchCreateRequest.newBuilder().setKey(KeyPrefix.first(prefix)).setRangeEnd(KeyPrefix.end(prefix))
+        KeyRange range = exchange.range();
+        WatchCreateRequest request = WatchCreateRequest.newBuilder().setKey(range.first()).setRangeEnd(range.end())
                 .setStartRevision(exchange.number("revision", 0)).build();
-        Admission admission = exchange.caller().admit(Demand.of(request));
+        Caller caller = exchange.caller();
+        Admission admission = caller.admit(Demand.of(request));
         exchange.beginWatch();
         var buffer = new EventBuffer();
         try (WatchStream stream = watches.open(admission.call(), buffer)) {
@@ -62,8 +65,10 @@ public final class LiveWatches {
                 Batch taken = buffer.take();
                 List<ByteString> events = taken.events;
                 next = next == 0 ? buffer.firstRevision() : next;
-                if (!admission.holds()) {
-                    admission = exchange.caller().admit(Demand.of(request));
+                // After a logout, the same token names another caller.
+                if (!admission.holds() || !caller.equals(exchange.caller())) {
+                    caller = exchange.caller();
+                    admission = caller.admit(Demand.of(request));
                 }
                 if (!events.isEmpty() || batch % BATCHES_A_LINE == 0) {
                     exchange.call().reportEvents(events.size(), events.stream().mapToLong(ByteString::size).sum());
@@ -89,16 +94,12 @@ public final class LiveWatches {
             }
             Event event = Event.parseFrom(encoded);
             ByteString value = event.getKv().getValue();
-            changes.add(new Change(event.getType(), cut(event.getKv().getKey(), KeyFolders.MOST_KEY_BYTES), event.getKv().getModRevision(), value.size(),
-                    cut(recovery.summarize(value).map(ByteString::copyFromUtf8).orElse(value), PREVIEW_BYTES)));
+            changes.add(new Change(event.getType(), KeyText.beginning(event.getKv().getKey(), KeyFolders.MOST_KEY_BYTES), event.getKv().getModRevision(),
+                    value.size(), KeyText.preview(recovery.summarize(value).map(ByteString::copyFromUtf8).orElse(value), PREVIEW_BYTES)));
         }
         long next = changes.isEmpty() ? from : changes.getLast().revision + (batch.endsInRevision ? 0 : 1);
         exchange.sendLine(new Line(changes, next));
         return next;
-    }
-
-    private static ByteString cut(ByteString bytes, int most) {
-        return bytes.substring(0, Math.min(most, bytes.size()));
     }
 
     /** Events between the watch engine and the request's thread. While it is full the engine keeps only its place in the history. */

@@ -16,11 +16,6 @@ import java.util.Optional;
 /** Reads this member's keys without asking the leader, so that it also works without a quorum. Checks no permission. Blocks; thread-safe. */
 record StoredKeys(KeyValues service) {
 
-    /** The permission to read all keys with a prefix. */
-    static Demand toReadPrefix(ByteString prefix) {
-        return new Demand.Range(KeyPrefix.first(prefix), KeyPrefix.end(prefix), Demand.Freshness.LOCAL);
-    }
-
     static Demand toReadKey(ByteString key) {
         return new Demand.Range(key, ByteString.EMPTY, Demand.Freshness.LOCAL);
     }

@@ -9,6 +9,7 @@ import io.tenon.api.Reply;
 import io.tenon.api.kv.KeyPrefix;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.kv.RangeResult;
+import io.tenon.console.http.KeyRange;
 import io.tenon.console.keys.KeyFolders.Depth;
 import io.tenon.console.keys.KeyFolders.Listing;
 import io.tenon.wire.etcdserverpb.CompactionRequest;
@@ -84,7 +85,7 @@ class KeyFoldersTest {
     private List<KeyFolders.Row> allPages(ByteString prefix) throws InterruptedException {
         List<KeyFolders.Row> rows = new ArrayList<>();
         for (Optional<ByteString> from = Optional.of(prefix); from.isPresent();) {
-            Listing page = folders.list(prefix, from.get(), Depth.CHILDREN);
+            Listing page = folders.list(KeyRange.ofPrefix(prefix), prefix, from.get(), Depth.CHILDREN);
             assertTrue(page.rows().size() <= KeyFolders.MOST_ROWS);
             rows.addAll(page.rows());
             from = page.next();
@@ -135,7 +136,7 @@ class KeyFoldersTest {
         for (int number = 0; number < 200; number++) {
             store.keys.add(ByteString.copyFromUtf8("%03d%s%d".formatted(number / 2, "x".repeat(5_000), number)));
         }
-        assertEquals(64, folders.list(ByteString.EMPTY, ByteString.EMPTY, Depth.ALL).rows().size());
+        assertEquals(64, folders.list(KeyRange.ofPrefix(ByteString.EMPTY), ByteString.EMPTY, ByteString.EMPTY, Depth.ALL).rows().size());
         assertEquals(100, allPages(ByteString.EMPTY).stream().filter(row -> row.kind() == KeyFolders.Kind.LONG_KEYS && row.keys() == 2).count());
     }
 }

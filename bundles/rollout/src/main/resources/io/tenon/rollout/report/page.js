@@ -4,11 +4,24 @@ import {api, badge, command, format, html, nothing, Page, table} from 'tenon';
 const STATES = {'running': 'warning', 'taking back': 'error', 'accepted': 'good', 'failed': 'error'};
 const PHASES = {applying: 'warning', observing: 'warning', passed: 'good', failed: 'error', lost: 'error'};
 const PREFIXES = {setting: '--', state: '', jar: 'jar of '};
+const UNITS = ['', 'KiB', 'MiB', 'GiB', 'TiB'];
 
 const kindOf = subject => subject.split('/')[0];
 const nameOf = subject => subject.replace(/^(\w+)\//, (_, kind) => PREFIXES[kind]).replace(/^engine$/, 'storage engine');
 /** An empty value is visible, and the digest of a jar is short. */
-const shown = value => value === '' ? '\'\'' : format.text(value).replace(/ sha256:([0-9a-f]{8})[0-9a-f]{56}$/, ' ($1)');
+const plain = value => value === '' ? '\'\'' : format.text(value).replace(/ sha256:([0-9a-f]{8})[0-9a-f]{56}$/, ' ($1)');
+
+/** A size has a unit only if that is exact, so that two different sizes never look the same. */
+function shown(subject, value) {
+  if (!/^setting\/.*-bytes$/.test(subject) || !/^\d+$/.test(value)) {
+    return plain(value);
+  }
+  if (value === '0') {
+    return subject === 'setting/quota-backend-bytes' ? '2GiB (default)' : value;
+  }
+  const unit = UNITS.findLastIndex((_, power) => BigInt(value) % 1024n ** BigInt(power) === 0n);
+  return `${BigInt(value) / 1024n ** BigInt(unit)}${UNITS[unit]}`;
+}
 
 export default class extends Page {
   heading = 'Rollouts';
@@ -72,12 +85,12 @@ function running(rollout, members) {
 /** One row for each subject, and one column for each member. */
 function matrix(rows, {members, choices, differences}, empty) {
   const choice = (subject, member) => choices.find(one => one.subject === subject && (one.member ?? '') === member);
-  const cell = ({subject, values}, member) => html`${shown(values[member])}
+  const cell = ({subject, values}, member) => html`${shown(subject, values[member])}
     ${differences.some(one => one.subject === subject && one.deviating.includes(member)) ? badge('differs', 'error') : nothing}
     ${choice(subject, member) ? badge('exception') : nothing}`;
   return table(rows, [
     {title: 'Name', cell: row => html`<b>${nameOf(row.subject)}</b>`},
-    {title: 'Choice', cell: row => shown(choice(row.subject, '')?.value)},
+    {title: 'Choice', cell: row => shown(row.subject, choice(row.subject, '')?.value)},
     ...members.map(({name}) => ({title: name, cell: row => cell(row, name)})),
   ], empty);
 }

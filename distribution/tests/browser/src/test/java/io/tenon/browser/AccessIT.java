@@ -196,11 +196,13 @@ class AccessIT {
         }
     }
 
-    /** The user alice may read and write below /app/ and the key /parts/hers, and read below /shown/. */
+    /** The user alice may read and write below /app/ and the key /parts/hers, and read below /shown/ and from /svc/k010 up to /svc/k020. */
     private static void enableAuthentication(ConsoleNode node) {
         node.put("/app/name", "hers");
         node.put("/secret/name", "not hers");
         node.call("KV/Compact", CompactionRequest.newBuilder().setRevision(5).setPhysical(true));
+        node.put("/shown/name", "");
+        node.fill(30, number -> ConsoleNode.putOf("/svc/k%03d".formatted(number), ""));
         for (String[] user : new String[][] {{"root", "root"}, {"alice", "app"}}) {
             node.call("Auth/UserAdd", AuthUserAddRequest.newBuilder().setName(user[0]).setPassword("secret"));
             node.call("Auth/RoleAdd", AuthRoleAddRequest.newBuilder().setName(user[1]));
@@ -212,6 +214,8 @@ class AccessIT {
                 .setPermType(Permission.Type.READ).setKey(ByteString.copyFromUtf8("/shown/")).setRangeEnd(ByteString.copyFromUtf8("/shown0"))));
         node.call("Auth/RoleGrantPermission", AuthRoleGrantPermissionRequest.newBuilder().setName("app").setPerm(Permission.newBuilder()
                 .setPermType(Permission.Type.READWRITE).setKey(ByteString.copyFromUtf8("/parts/hers"))));
+        node.call("Auth/RoleGrantPermission", AuthRoleGrantPermissionRequest.newBuilder().setName("app").setPerm(Permission.newBuilder()
+                .setPermType(Permission.Type.READ).setKey(ByteString.copyFromUtf8("/svc/k010")).setRangeEnd(ByteString.copyFromUtf8("/svc/k020"))));
         node.call("Auth/AuthEnable", AuthEnableRequest.newBuilder());
     }
 
@@ -221,7 +225,8 @@ class AccessIT {
         LocalAuthority authority = LocalAuthority.in(folder);
         LocalAuthority.Issued issued = authority.issue("console", "ip:127.0.0.1");
         try (ConsoleNode node = ConsoleNode.start(folder, "--bcrypt-cost=4", "--tenon-audit", "--tenon-console-url=https://127.0.0.1:" + port,
-                "--tenon-console-cert-file=" + issued.certificate(), "--tenon-console-key-file=" + issued.key(), "--tenon-quotas=/app/q/=1keys")) {
+                "--tenon-console-cert-file=" + issued.certificate(), "--tenon-console-key-file=" + issued.key(), "--tenon-quotas=/app/q/=1keys",
+                "--auth-token=jwt,sign-method=HS256,ttl=1h,priv-key=" + Files.writeString(folder.resolve("jwt.key"), "k".repeat(32)))) {
             node.awaitPrinted("serving the console");
             Await.until("the bundle history", () -> node.shell().run("deleted").exitCode() == 0);
             node.put("/app/old", "of the tenant before");
@@ -245,6 +250,8 @@ class AccessIT {
                 assertEquals(request.startsWith("GET") ? 200 : 409, alice.status(request + "/app/name"), request);
             }
             assertEquals(403, alice.status("GET /api/watch?prefix=/"));
+            assertEquals(403, alice.status("GET /api/search?start=/svc/k010&end=/svc/k021"));
+            assertEquals(400, alice.status("GET /api/search?start=/svc/k010&end=/svc/k020&from=/secret/"));
             assertEquals(403, alice.status("GET /api/user?name=root"));
             assertNotEquals(200, statusOf(stranger.send("POST /api/login?user=alice", "127.0.0.1", "wrong")));
             assertEquals(400, statusOf(root.send("GET /api/session", "not-in-the-certificate.example", "")));
@@ -255,7 +262,8 @@ class AccessIT {
             assertRevertHasTheCallersRights(alice, root);
             assertRevertIsTheCallersWrite(alice, root);
             assertSlowCallersLeaveThePortToOthers(alice, root, owner);
-            logInByKeyboard(port);
+            assertLogoutEndsAWatch(stranger.logIn("root"));
+            useThePages(stranger);
             assertCommandsSurviveAnUpdateOfTheShell(node, root, owner);
             assertFalse(node.log().contains("a request to the console has failed"), "refusals and ended watches are not logged");
         }
@@ -345,16 +353,56 @@ class AccessIT {
         }
     }
 
-    private void logInByKeyboard(int port) throws IOException {
+    private static void assertLogoutEndsAWatch(Client root) throws IOException {
+        try (Socket watch = root.begin("GET /api/watch", 0)) {
+            assertEquals(List.of(200, 200), List.of(readStatus(watch), root.status("POST /api/logout")));
+            var lines = new BufferedReader(new InputStreamReader(watch.getInputStream(), StandardCharsets.UTF_8));
+            Await.value("the end of the watch", lines::readLine, line -> line.contains("\"status\":401"));
+        }
+    }
+
+    private static void assertPagesOfferOnlyPermittedKeys(Browser browser) throws IOException {
+        browser.awaitText("You may read /app/ prefix");
+        assertFalse(browser.text().matches(".*(Bundles|Namespaces).*"), browser::text);
+        browser.screenshot("permitted");
+        browser.click("/svc/k010 to /svc/k020");
+        browser.awaitText("10 keys");
+        assertEquals(10, browser.count(".rows > *"));
+        browser.screenshot("range");
+        browser.type("input[name=search]", "nam", Keys.ENTER);
+        browser.awaitText("2 keys with");
+        assertEquals(List.of("/app/name", "/shown/name"), browser.texts(".rows .key"));
+        for (String page : List.of("keys?prefix=%s", "key?key=%sname")) {
+            browser.go(page.formatted("/shown/"));
+            assertFalse(browser.text().matches(".*(New key|Edit|Delete).*"), browser::text);
+            browser.go(page.formatted("/app/"));
+            browser.find("button.danger");
+        }
+        browser.go("watch");
+        browser.click("/svc/k010 to /svc/k020");
+        browser.awaitText("0 events");
+    }
+
+    private static void assertLogoutEndsACopiedTab(Browser browser, Client stranger) throws IOException {
+        browser.go("key?key=/app/name");
+        browser.awaitText("hers");
+        Client copy = stranger.with((String) browser.run("return sessionStorage.token"));
+        assertEquals(200, copy.status("GET /api/value?key=/app/name"));
+        browser.copyTab();
+        browser.click("Log out");
+        browser.awaitText("Log in to Tenon");
+        assertEquals(List.of("Tenon", "#/cluster"), browser.run("return [document.title, location.hash]"));
+        assertEquals(401, copy.status("GET /api/value?key=/app/name"));
+        browser.reloadCopy();
+        browser.awaitText("Log in to Tenon");
+    }
+
+    private void useThePages(Client stranger) throws IOException {
         try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT)) {
-            browser.open("https://127.0.0.1:" + port + "/#/keys", "Log in to Tenon");
+            browser.open("https://127.0.0.1:" + stranger.port + "/#/keys", "Log in to Tenon");
             browser.type("input[name=user]", "alice", Keys.TAB, "secret", Keys.ENTER);
-            browser.awaitText("You may read /app/ prefix");
-            assertFalse(browser.text().contains("Bundles"));
-            browser.click("/app/");
-            browser.click("name");
-            browser.awaitText("hers");
-            browser.click("Log out");
+            assertPagesOfferOnlyPermittedKeys(browser);
+            assertLogoutEndsACopiedTab(browser, stranger);
             browser.type("input[name=user]", "root", Keys.TAB, "secret", Keys.ENTER);
             browser.click("Users");
             assertFalse(browser.text().contains("Flags"));

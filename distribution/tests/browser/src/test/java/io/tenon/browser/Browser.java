@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.openqa.selenium.Alert;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Dimension;
 import org.openqa.selenium.ImmutableCapabilities;
@@ -126,6 +127,35 @@ final class Browser implements AutoCloseable {
         driver.switchTo().activeElement().sendKeys(keys);
     }
 
+    /** Opens a copy of the tab, with its storage, and stays in the first one. */
+    void copyTab() {
+        run("window.copy = window.open(location.href)");
+        Await.until("the page in the second tab", () -> (Boolean) run("return !!window.copy.document.querySelector('main .loaded')"));
+        driver.switchTo().window(driver.getWindowHandle());
+    }
+
+    /** Closes this tab, and reloads its copy. */
+    void reloadCopy() {
+        driver.close();
+        driver.switchTo().window(driver.getWindowHandles().iterator().next());
+        driver.navigate().refresh();
+    }
+
+    /** The question of the browser's own dialog. */
+    Alert question() {
+        return driver.switchTo().alert();
+    }
+
+    /** Sets the content of a field at once. The driver cannot type every character. */
+    void paste(String selector, String text) {
+        run("arguments[0].value = arguments[1]; arguments[0].dispatchEvent(new Event('input', {bubbles: true}))", find(selector), text);
+    }
+
+    /** The texts of these elements, with all their white space. */
+    List<?> texts(String selector) {
+        return (List<?>) run("return [...document.querySelectorAll(arguments[0])].map(element => element.textContent)", selector);
+    }
+
     long count(String selector) {
         return (Long) run("return document.querySelectorAll(arguments[0]).length", selector);
     }
@@ -139,6 +169,11 @@ final class Browser implements AutoCloseable {
     List<String> errors() {
         return driver.manage().logs().get("browser").getAll().stream().map(LogEntry::getMessage)
                 .filter(message -> !message.contains("Failed to load resource")).toList();
+    }
+
+    /** Saves the window in {@code target/screenshots}. */
+    void screenshot(String name) throws IOException {
+        screenshot(Path.of("target/screenshots", name + ".png"));
     }
 
     void screenshot(Path file) throws IOException {

@@ -10,12 +10,18 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.tenon.servers.Await;
+import io.tenon.wire.etcdserverpb.CompactionRequest;
+import io.tenon.wire.etcdserverpb.DeleteRangeRequest;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,6 +36,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 /** The pages about keys. Tests share a node and a browser, and each has a prefix of its own. */
 class KeyPagesIT {
     private static final List<AutoCloseable> STARTED = new ArrayList<>();
+    private static final Path KEY_TEXTS = Path.of("../../../bundles/lib-commands/src/test/resources/key-texts.tsv");
 
     @TempDir
     private static Path folder;
@@ -90,7 +97,7 @@ class KeyPagesIT {
         assertEquals("<script>alert(2)</script>", shownValue());
         assertEquals(0, browser.count("main img, main script"));
         browser.go("keys?prefix=/odd/");
-        browser.click("ü\\\\#&\\x00\\xff");
+        browser.click("ü\\#&\\x00\\xff");
         assertEquals("binary", shownValue());
     }
 
@@ -120,7 +127,7 @@ class KeyPagesIT {
         browser.click("Review");
         node.put("/edit/conflict", "theirs");
         browser.click("Save");
-        browser.awaitText("written by somebody else");
+        browser.awaitText("the key was changed since you opened it");
         assertEquals("theirs", node.value("/edit/conflict"));
         assertEquals("theirs", browser.find(".diff .removed").getText());
         browser.click("Save");
@@ -137,10 +144,11 @@ class KeyPagesIT {
             browser.type("input[name=key]", key);
             browser.click("Review");
             browser.click("Save");
-            browser.awaitText("written by somebody else");
+            browser.awaitText("Nothing was written: the key exists.");
             browser.click("Back");
             assertEquals("of one revision", node.value(key));
         }
+        browser.click("Cancel");
     }
 
     @Test
@@ -189,6 +197,7 @@ class KeyPagesIT {
         browser.awaitText("301 keys deleted.");
         node.put("/gone/1", "written since");
         browser.go("deleted");
+        browser.paste("input[type=search]", "/gone/");
         browser.click("Preview");
         browser.awaitText("1 not changed, because they exist with another value");
         assertTrue(node.get("/gone/2").isEmpty());
@@ -229,10 +238,154 @@ class KeyPagesIT {
         browser.awaitText("3,000 events");
         browser.click("Pause");
         node.put("/watched/late", "");
-        browser.awaitText("1 were left out since the pause");
+        browser.awaitText("2,500 older ones are no longer kept; 1 more since the pause");
         assertEquals(500, browser.count(".rows > *"));
         browser.type("input[type=search]", "/2999");
         Await.until("one row", () -> browser.count(".rows > *") == 1);
+    }
+
+    @Test
+    void watchLosesNoEventToAFilterAPauseOrAVisit() throws IOException {
+        browser.go("watch?prefix=/kept/");
+        browser.awaitText("0 events");
+        browser.paste("input[type=search]", "no such text");
+        node.put("/kept/filtered", "a: 1\nb: " + "中".repeat(40));
+        browser.awaitText("1 event; the filter hides 1 No event passes the filter.");
+        browser.paste("input[type=search]", "");
+        browser.click("Pause");
+        node.put("/kept/paused", "");
+        browser.awaitText("1 more since the pause");
+        browser.click("Resume");
+        browser.awaitText("/kept/paused");
+        browser.find(".rows a").click();
+        browser.awaitText("Changed in revision");
+        node.put("/kept/away", "");
+        browser.run("history.back()");
+        browser.awaitText("3 events");
+        assertEquals(List.of("/kept/away", "/kept/paused", "/kept/filtered"), browser.texts(".rows span.key"));
+        assertEquals("a: 1 b: " + "中".repeat(30), browser.texts(".rows small.key").getLast());
+        browser.screenshot("watch");
+        browser.click("Clear");
+        browser.awaitText("0 events Changes appear here");
+    }
+
+    @Test
+    void keysAreShownAndFoundAsTheTableOfCasesSays() throws IOException {
+        List<String[]> cases = Files.readAllLines(KEY_TEXTS).stream().map(line -> line.split("\t")).toList();
+        Function<String[], ByteString> key = row -> ByteString.copyFromUtf8("/texts/").concat(ByteString.fromHex(row[1]));
+        node.fill(cases.size(), number -> ConsoleNode.putOf("", "").setKey(key.apply(cases.get(number))));
+        browser.go("keys?search=/texts/");
+        assertEquals(cases.stream().map(row -> "/texts/" + row[2]).collect(Collectors.toSet()), Set.copyOf(browser.texts(".rows .key")));
+        browser.screenshot("key-texts");
+        for (String[] row : cases) {
+            // Hidden characters are typed as themselves where that is possible.
+            ByteString name = ByteString.fromHex(row[1]);
+            String typed = name.isValidUtf8() && !row[2].contains("\\x5c") ? name.toStringUtf8() : row[2];
+            assertEquals(List.of(true, true, false), browser.run("""
+                    const [key, typed] = arguments;
+                    return Promise.all([import('/api.js'), import('/key-text.js')]).then(async ([{api}, {keyContains}]) => [
+                      (await api.get('find', {prefix: '/texts/', text: typed})).rows.some(row => row.key === key),
+                      keyContains(key, typed), keyContains('/texts/re/A', typed)])""", "/texts/" + row[2], typed), row[0]);
+        }
+        browser.paste("input[name=search]", "東京\u3000支店");
+        browser.click("Search");
+        browser.awaitText("1 key with");
+    }
+
+    @Test
+    void foldersKeepTheirOrderAroundPersianNames() {
+        node.put("/order/سلام/1", "");
+        browser.go("keys?search=/order/");
+        assertEquals(true, browser.run("""
+                const [persian, number] = [...document.querySelectorAll('.rows bdi')].slice(-2).map(name => name.getBoundingClientRect().left);
+                return persian < number"""));
+    }
+
+    @Test
+    void newKeyGetsTheNameThatItsReviewShows() throws Exception {
+        for (String[] names : new String[][] {{"\\\\server\\share", "\\\\server\\share"}, {"re/\\x41", "re/\\x41"}, {"re/a\\x20b", "re/a b"}}) {
+            browser.go("keys?prefix=re/");
+            browser.click("New key");
+            browser.type("input[name=key]", names[0]);
+            browser.click("Review");
+            assertEquals(names[1], browser.find("dialog p.key").getText());
+            browser.click("Save");
+            browser.awaitText("Changed in revision");
+            assertTrue(node.get(names[1]).isPresent(), names[1]);
+        }
+    }
+
+    @Test
+    void deletedKeysAreFoundByTheirNames() throws IOException {
+        for (String key : List.of("/größe/a", "/my dir/b", "/app/config")) {
+            node.put(key, "");
+            node.call("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)));
+        }
+        browser.go("deleted");
+        for (String[] search : new String[][] {{"config", "/app/config"}, {"my dir", "/my dir/b"}, {"GRÖ", "/größe/a"}}) {
+            browser.paste("input[type=search]", search[0]);
+            Await.value("the line of " + search[1], () -> browser.texts("td.key"), List.of(search[1])::equals);
+        }
+        browser.screenshot("deleted");
+    }
+
+    @Test
+    void repeatedSaveSaysThatTheKeyHasTheValue() throws Exception {
+        node.put("/edit/lost", "old");
+        browser.go("key?key=/edit/lost");
+        browser.click("Edit");
+        browser.type("textarea", "new");
+        browser.click("Review");
+        browser.run("""
+                const send = window.fetch;
+                window.fetch = async (address, options) => {
+                  const answer = await send(address, options);
+                  if (options.method !== 'PUT') {
+                    return answer;
+                  }
+                  window.fetch = send;
+                  throw new TypeError('the answer is lost');
+                }""");
+        browser.click("Save");
+        browser.find("dialog .notice.error");
+        browser.click("Save");
+        browser.awaitText("The key has this value already");
+        browser.screenshot("saved-twice");
+        browser.click("Close");
+        Await.value("the new value", KeyPagesIT::shownValue, "new"::equals);
+        assertEquals(2, node.get("/edit/lost").orElseThrow().getVersion());
+    }
+
+    @Test
+    void escapeAsksBeforeItDiscardsAValue() {
+        node.put("/edit/escape", "old");
+        browser.go("key?key=/edit/escape");
+        browser.click("Edit");
+        browser.type("textarea", "typed", Keys.ESCAPE);
+        browser.question().dismiss();
+        assertEquals("typed", browser.find("dialog[open] textarea").getDomProperty("value"));
+        browser.press(Keys.ESCAPE);
+        browser.question().accept();
+        Await.until("a closed dialog", () -> browser.count("dialog") == 0);
+    }
+
+    @Test
+    void changesAreNotGuessedFromTheEndOfTheList() throws Exception {
+        for (int version = 1; version <= 60; version++) {
+            node.put("/versions/many", "first\nversion " + version + "\nlast");
+        }
+        browser.go("key?key=/versions/many");
+        browser.awaitText("The list ends after 50 versions.");
+        browser.find("tbody tr:last-child button").click();
+        browser.find(".diff");
+        assertEquals(List.of(List.of("version 10"), List.of("version 11")), List.of(browser.texts(".diff .removed"), browser.texts(".diff .added")));
+
+        node.call("KV/Compact", CompactionRequest.newBuilder().setRevision(node.get("/versions/many").orElseThrow().getModRevision()).setPhysical(true));
+        browser.go("key?key=/versions/many");
+        browser.click("Show changes");
+        browser.awaitText("The earlier version is not available");
+        assertEquals(0, browser.count(".diff"));
+        browser.screenshot("compacted");
     }
 
     static List<KubernetesObject> kubernetesObjects() throws IOException {

@@ -20,6 +20,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
@@ -47,6 +48,8 @@ class NodePagesIT {
                 browser.go("more/rollout");
                 browser.awaitText("raft-prevote – running differs stopped differs –");
                 browser.awaitText("left alone");
+                browser.awaitText("--quota-backend-bytes – 2GiB (default)");
+                assertEquals(2L << 30, browser.run("return import('/api.js').then(({api}) => api.get('cluster')).then(({cluster}) => cluster.quotaBytes)"));
                 second.shell().run("start raft-prevote").ok();
                 browser.awaitText("The members that tell their status do not differ.");
                 browser.go("cluster");
@@ -58,6 +61,12 @@ class NodePagesIT {
                 browser.awaitText("There is no quorum, so nothing can be written. Start m2 or m3 again.");
                 browser.go("keys");
                 browser.awaitText("The store is empty.");
+                browser.click("New key");
+                browser.type("input[name=key]", "unconfirmed");
+                browser.click("Review");
+                browser.click("Save");
+                browser.awaitText("perhaps because it has no quorum: see the page Cluster. A change may still be applied later.");
+                browser.screenshot("no-quorum");
                 assertEquals(List.of(), browser.errors());
             }
         }
@@ -122,7 +131,7 @@ class NodePagesIT {
     @Test
     void flagsAreListedWithoutSecretsAndChangedOnesFirst() throws Exception {
         try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT); ConsoleNode node = ConsoleNode.start(folder, "--discovery-password=hunter2",
-                "--tenon-recycle-bin-age=2w", "--quota-backend-bytes=9007199254740993", "--tenon-protect=/<b>bold</b>/")) {
+                "--tenon-recycle-bin-age=2w", "--quota-backend-bytes=9007199254740993", "--tenon-protect=/<b>bold</b>/", "--tenon-rollout=insecure")) {
             browser.open(ConsoleNode.address(node.console()), "All members answer");
             browser.click("Flags");
             browser.awaitText("flags differ from their default");
@@ -143,8 +152,21 @@ class NodePagesIT {
             Await.value("the new level", browser::text, text -> text.matches(".* --log-level changed live .* warn info .*"));
             browser.type("input[type=search]", "no such text");
             browser.awaitText("No flag matches the filter.");
+            assertRolloutIsShownUntilItFails(browser, node);
             assertEquals(List.of(), browser.errors());
         }
+    }
+
+    private static void assertRolloutIsShownUntilItFails(Browser browser, ConsoleNode node) throws IOException {
+        browser.go("more/rollout");
+        browser.awaitText("--quota-backend-bytes – 9007199254740993");
+        var rollout = CompletableFuture.supplyAsync(() -> node.shell().run("rollout set quota-backend-bytes=3GiB --observe 1h --yes"));
+        browser.awaitText("m1 observing");
+        browser.awaitText("--quota-backend-bytes – 3GiB");
+        browser.screenshot("rollout");
+        node.shell().run("rollout cancel").ok();
+        assertEquals(1, rollout.join().exitCode());
+        browser.awaitText("failed cancelled by");
     }
 
     @Test
@@ -165,6 +187,7 @@ class NodePagesIT {
 
             browser.click("Storage");
             browser.find("select[name=engine]").sendKeys("example");
+            assertSlowSwapIsCancelled(browser, node);
             browser.click("Dry run");
             browser.awaitText("Swap from mvstore to example?");
             browser.click("Begin the swap");
@@ -184,6 +207,17 @@ class NodePagesIT {
             assertEquals("value", node.value("/key/7"));
             assertEquals(List.of(), browser.errors());
         }
+    }
+
+    private static void assertSlowSwapIsCancelled(Browser browser, ConsoleNode node) {
+        node.fill(1_500, number -> ConsoleNode.putOf("/large/" + number, "v".repeat(10_000)));
+        browser.type("input[name=rate]", "1 MiB");
+        browser.click("Dry run");
+        browser.click("Begin the swap");
+        browser.click("Cancel the swap");
+        browser.awaitText("The swap to example was cancelled");
+        browser.awaitText("Engine mvstore");
+        browser.find("select[name=engine]").sendKeys("example");
     }
 
     @Test
@@ -210,6 +244,8 @@ class NodePagesIT {
             browser.click("Cancel");
 
             browser.click("Stop raft-checkquorum");
+            browser.awaitText("This function ends until the bundle is started again: Makes a leader without a quorum step down.");
+            browser.screenshot("stop");
             browser.find("dialog input[name=keep]").click();
             browser.click("Stop raft-checkquorum");
             browser.awaitText("This choice is kept across restarts");

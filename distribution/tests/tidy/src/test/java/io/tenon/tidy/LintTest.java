@@ -61,11 +61,11 @@ class LintTest {
     void javaScriptFindingsAreReportedForNewFilesOnly() throws IOException {
         write("pages/bad.js", "export const a = misspelled;\n");
         write("pages/modern.js", "export class A { #b = document.body?.id ?? ''; b() { return this.#b; } }\n");
-        write("bundles/console/src/main/resources/console-web/app.js", "export const a = misspelled;\n");
+        write("bundles/console/src/main/resources/console-web/api.js", "export const a = misspelled;\n");
         CommandResult result = lint("javascript", tree);
         assertEquals(1, result.exitCode(), result.output());
         assertTrue(result.out().contains("bad.js") && result.out().contains("'misspelled' is not defined"), result.output());
-        assertFalse(result.out().contains("modern.js") || result.out().contains("app.js"), result.output());
+        assertFalse(result.out().contains("modern.js") || result.out().contains("api.js"), result.output());
     }
 
     /** Otherwise a new file could take the name of a deleted one and escape the check. */

@@ -40,6 +40,8 @@ class EdgeCallsIT {
     private static TenonServer server;
     private static int consolePort;
     private static String rootToken;
+    /** A token of the console is not valid on the client port. */
+    private static String rootClientToken;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
@@ -51,6 +53,8 @@ class EdgeCallsIT {
         server.awaitPrinted("serving the console");
         Await.until("the filter", () -> server.shell().run("journal:show").exitCode() == 0);
         rootToken = logIn("root");
+        rootClientToken = json(send("POST", clientUrl("/v3/auth/authenticate"), "{\"name\":\"root\",\"password\":\"" + PASSWORD + "\"}", "").body())
+                .get("token").getAsString();
         assertEquals(201, v2("PUT", "auth/users/root", "{\"user\":\"root\",\"password\":\"" + PASSWORD + "\"}"));
         assertEquals(200, v2("PUT", "auth/enable", ""));
     }
@@ -67,7 +71,7 @@ class EdgeCallsIT {
     void everyCallHasEndedAndShowsNoSecret() {
         awaitLine("permits=0.");
         String journal = journal();
-        List.of(PASSWORD, VALUE, rootToken).forEach(secret -> assertFalse(journal.contains(secret), journal));
+        List.of(PASSWORD, VALUE, rootToken, rootClientToken).forEach(secret -> assertFalse(journal.contains(secret), journal));
     }
 
     private static HttpRequest request(String method, String url, String body, String authorization) {
@@ -142,7 +146,7 @@ class EdgeCallsIT {
                 "V2 root ADMINISTRATION v2 member remove [member=1f] -> PERMISSION_DENIED");
         assertEquals(200, v2("DELETE", "auth/enable", ""));
         try {
-            assertEquals(404, send("DELETE", clientUrl("/v2/members/2f"), "", rootToken).statusCode());
+            assertEquals(404, send("DELETE", clientUrl("/v2/members/2f"), "", rootClientToken).statusCode());
             assertEnded("V2 root ADMINISTRATION v2 member remove [member=2f] -> NOT_FOUND");
         } finally {
             assertEquals(200, v2("PUT", "auth/enable", ""));
@@ -212,12 +216,13 @@ class EdgeCallsIT {
 
     @Test
     void consoleLoginsDenialsAndActionsAreSeen() throws Exception {
-        assertEquals(200, send("POST", clientUrl("/v3/auth/user/add"), "{\"name\":\"ada\",\"password\":\"" + PASSWORD + "\"}", rootToken).statusCode());
+        assertEquals(200, send("POST", clientUrl("/v3/auth/user/add"), "{\"name\":\"ada\",\"password\":\"" + PASSWORD + "\"}", rootClientToken).statusCode());
         assertEquals(400, send("POST", consoleUrl("login?user=ada"), "wrong", "").statusCode());
         String token = logIn("ada");
         assertEquals(403, send("GET", consoleUrl("key?key=/closed"), "", token).statusCode());
         assertEquals(403, send("POST", consoleUrl("swap?engine=bolt"), "", token).statusCode());
-        assertEquals(401, send("GET", consoleUrl("folder?prefix=/closed"), "", "").statusCode());
+        assertEquals(200, send("POST", consoleUrl("logout"), "", token).statusCode());
+        assertEquals(401, send("GET", consoleUrl("folder?prefix=/closed"), "", token).statusCode());
         assertEquals(503, console("POST", "swap?engine=refused", "").statusCode());
         assertEnded("CONSOLE 127.0.0.1 LOGIN POST login [user=ada] -> INVALID_ARGUMENT", "CONSOLE 127.0.0.1 LOGIN POST login [user=ada] -> OK",
                 "CONSOLE ada GET GET key [READ /closed] -> PERMISSION_DENIED", "CONSOLE ada COMMAND POST swap [engine=bolt] -> PERMISSION_DENIED",
