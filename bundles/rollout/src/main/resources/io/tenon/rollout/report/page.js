@@ -12,6 +12,13 @@ const nameOf = subject => subject.replace(/^(\w+)\//, (_, kind) => PREFIXES[kind
 const plain = value => value === '' ? '\'\'' : format.text(value).replace(/ sha256:([0-9a-f]{8})[0-9a-f]{56}$/, ' ($1)');
 
 /** A size has a unit only if that is exact, so that two different sizes never look the same. */
+function size(digits) {
+  const unit = UNITS.findLastIndex((_, power) => BigInt(digits) % 1024n ** BigInt(power) === 0n);
+  return `${BigInt(digits) / 1024n ** BigInt(unit)}${UNITS[unit]}`;
+}
+
+const commandOf = rollout => rollout.command.replace(/(?<=-bytes=)[1-9]\d*\b/g, size);
+
 function shown(subject, value) {
   if (!/^setting\/.*-bytes$/.test(subject) || !/^\d+$/.test(value)) {
     return plain(value);
@@ -19,8 +26,7 @@ function shown(subject, value) {
   if (value === '0') {
     return subject === 'setting/quota-backend-bytes' ? '2GiB (default)' : value;
   }
-  const unit = UNITS.findLastIndex((_, power) => BigInt(value) % 1024n ** BigInt(power) === 0n);
-  return `${BigInt(value) / 1024n ** BigInt(unit)}${UNITS[unit]}`;
+  return size(value);
 }
 
 export default class extends Page {
@@ -57,7 +63,7 @@ export default class extends Page {
         {title: 'Number', kind: 'number', cell: rollout => rollout.number},
         {title: 'Started', kind: 'word', cell: rollout => format.time(rollout.started)},
         {title: 'Author', cell: rollout => rollout.author},
-        {title: 'Command', kind: 'key', cell: rollout => rollout.command},
+        {title: 'Command', kind: 'key', cell: commandOf},
         {title: 'State', cell: rollout => html`${badge(rollout.state, STATES[rollout.state])} ${rollout.failure}`},
       ], 'The cluster has had no rollout.')}
       <h2>Bundles</h2>
@@ -77,7 +83,7 @@ function running(rollout, members) {
     return rollout.skipped.includes(name) ? badge('skipped') : trial ? html`${badge(trial.phase, PHASES[trial.phase])} ${trial.text}` : badge('not begun');
   };
   return html`<div class="notice ${STATES[rollout.state]}" role="status">
-      Rollout ${rollout.number} of ${rollout.author} is ${rollout.state}: <code>${rollout.command}</code> ${rollout.failure}
+      Rollout ${rollout.number} of ${rollout.author} is ${rollout.state}: <code>${commandOf(rollout)}</code> ${rollout.failure}
     </div>
     ${table(members.filter(member => member.presence !== 'foreign'), [{title: 'Member', cell: member => member.name}, {title: 'Trial', cell: progress}], '')}`;
 }

@@ -161,12 +161,12 @@ class NodePagesIT {
         browser.go("more/rollout");
         browser.awaitText("--quota-backend-bytes – 9007199254740993");
         var rollout = CompletableFuture.supplyAsync(() -> node.shell().run("rollout set quota-backend-bytes=3GiB --observe 1h --yes"));
-        browser.awaitText("m1 observing");
+        browser.awaitText("is running: rollout set quota-backend-bytes=3GiB Member Trial m1 observing");
         browser.awaitText("--quota-backend-bytes – 3GiB");
         browser.screenshot("rollout");
         node.shell().run("rollout cancel").ok();
         assertEquals(1, rollout.join().exitCode());
-        browser.awaitText("failed cancelled by");
+        browser.awaitText("rollout set quota-backend-bytes=3GiB failed cancelled by");
     }
 
     @Test
