@@ -33,10 +33,6 @@ record TxnPermissions(AuthData authData, Ports ports) {
         if (Stream.of(Order.values()).anyMatch(order -> refusal(who, request.getTxn(), order).isPresent())) {
             throw DIFFERS_BY_VERSION.asException();
         }
-        // A signed token may be newer than the permissions that were checked here. The keyspace then proposes the transaction with their revision.
-        if (who.getAuthRevision() != authData.revision() && !withoutRanges(request.getTxn()).equals(request.getTxn())) {
-            throw Refusals.REVISION_OF_AUTH_STORE_IS_OLD.asException();
-        }
     }
 
     /** The check of a transaction for which no client of this member waits. */

@@ -76,7 +76,7 @@ class AuthVersionsTest {
         InternalRaftRequest.Builder allowed = ofBob(DENIED_RANGE.replace("'x'", "'b'"));
         assertTrue(node.machine.permits(RequestKind.TXN, allowed.build()));
         allowed.getHeaderBuilder().setAuthRevision(node.revision() + 1);
-        assertFalse(node.machine.permits(RequestKind.TXN, allowed.build()), "the permissions of a newer token are not known yet");
+        assertTrue(node.machine.permits(RequestKind.TXN, allowed.build()), "the kernel logs it with the revision of these permissions");
     }
 
     private RecordedReply<InternalRaftRequest> checkGrant(String user, InternalRaftRequest.Builder grant) {

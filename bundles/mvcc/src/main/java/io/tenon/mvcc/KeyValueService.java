@@ -92,9 +92,6 @@ abstract class KeyValueService implements KeyValues {
     /** True if it is certain that the user of a transaction has the permissions for it. Called on the apply loop. */
     abstract boolean isPermitted(InternalRaftRequest txn);
 
-    /** The revision of users and permissions; 0 if authentication is off, or the revision is not known. Called on the apply loop. */
-    abstract long authRevision();
-
     /** Empty outside of a framework, where no other bundle checks writes. */
     abstract Optional<Gate> gate();
 
@@ -312,16 +309,10 @@ abstract class KeyValueService implements KeyValues {
         }
     }
 
-    private void proposeTxn(TxnRequest request, CallContext context, Reply<TxnResponse> client, Runnable elsewhere) {
-        if (!mayDelete(request, context, client::refuse, () -> awaitChecks(context, client, elsewhere))) {
+    private void proposeTxn(TxnRequest request, CallContext context, Reply<TxnResponse> reply, Runnable elsewhere) {
+        if (!mayDelete(request, context, reply::refuse, () -> awaitChecks(context, reply, elsewhere))) {
             return;
         }
-        Reply<TxnResponse> reply = !context.hasUser() ? client : client.step(client::accept, refusal -> {
-            boolean isOld = refusal.equals(Refusals.REVISION_OF_AUTH_STORE_IS_OLD);
-            if (!isOld || !proposals.onApplyLoop(() -> lowerAuthRevision(request, context, client, elsewhere))) {
-                client.refuse(refusal);
-            }
-        });
         InternalRaftRequest entry = context.entry().setTxn(request).build();
         Precondition deletes = deletePrecondition(request, context);
         if (ScanLimit.admits(request, reads.newest().index())) {
@@ -339,20 +330,6 @@ abstract class KeyValueService implements KeyValues {
             proposeIfReadable(entry, reply::refuse, () -> propose(entry, deletes.andThen(readable), reply, elsewhere), elsewhere);
         } else {
             propose(entry, deletes, reply, elsewhere);
-        }
-    }
-
-    /**
-     * A signed token may name a later auth revision than the store's. A transaction that writes and reads is not logged with it, because a change of
-     * permissions before the entry would make only some members refuse it (ADR 21). With the store's revision all members would, so it is proposed with that.
-     * The refused attempt had no effect. Called on the apply loop.
-     */
-    private void lowerAuthRevision(TxnRequest request, CallContext context, Reply<TxnResponse> reply, Runnable elsewhere) {
-        long current = authRevision();
-        if (current != 0 && Long.compareUnsigned(context.caller().getAuthRevision(), current) > 0) {
-            proposeTxn(request, context.by(context.caller().toBuilder().setAuthRevision(current).build()), reply, elsewhere);
-        } else {
-            reply.refuse(Refusals.REVISION_OF_AUTH_STORE_IS_OLD);
         }
     }
 

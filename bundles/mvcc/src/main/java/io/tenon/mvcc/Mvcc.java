@@ -178,11 +178,6 @@ public final class Mvcc extends KeyValueService implements StateMachine, Expirin
                 .filter(users -> users.asRoot().getUsername().isEmpty() || users.permits(RequestKind.TXN, txn)).isPresent();
     }
 
-    @Override
-    long authRevision() {
-        return others.filter(Ports::complete).map(ports -> ports.permissions().asRoot().getAuthRevision()).orElse(0L);
-    }
-
     private Compaction newCompaction() {
         return new Compaction(keyspace, new Compaction.Results(hashes, workers, counts, historyKeepers),
                 () -> new Compaction.Pace(config.compaction().batchLimit(), config.compaction().sleepInterval()));

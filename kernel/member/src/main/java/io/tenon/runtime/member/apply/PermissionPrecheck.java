@@ -7,9 +7,13 @@ import io.tenon.api.loop.Inbox;
 import io.tenon.api.proposal.Precondition;
 import io.tenon.runtime.member.proposal.ProposalPipeline;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
+import io.tenon.wire.etcdserverpb.RequestHeader;
+import io.tenon.wire.etcdserverpb.RequestOp;
+import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Checks the permissions of requests before they are logged, because they may be applied without another check: up to 3.5, an alarm that is raised meanwhile
@@ -34,8 +38,10 @@ public final class PermissionPrecheck {
     }
 
     /** Proposes a request, at once or after the check of its user, which is then repeated before each later attempt. Thread-safe. */
-    public void propose(InternalRaftRequest request, Precondition precondition, Reply<Object> reply) {
-        boolean needed = (request.hasTxn() || machines.alarms().mayOverridePermissions()) && !machines.permissions().asRoot().getUsername().isEmpty();
+    public void propose(InternalRaftRequest given, Precondition precondition, Reply<Object> reply) {
+        RequestHeader root = machines.permissions().asRoot();
+        InternalRaftRequest request = withCheckedRevision(given, root.getAuthRevision());
+        boolean needed = (request.hasTxn() || machines.alarms().mayOverridePermissions()) && !root.getUsername().isEmpty();
         if (!needed) {
             pipeline.propose(request, precondition, reply);
             return;
@@ -46,6 +52,23 @@ public final class PermissionPrecheck {
             }
         };
         permission.check(() -> pipeline.propose(request, permission.andThen(precondition), reply), reply::refuse);
+    }
+
+    /**
+     * A signed token may name a later auth revision than the store's. Its transaction would then pass a change of permissions that is logged just before it,
+     * and only some members would refuse a range that this change denies. With the revision that was checked, all members refuse it (ADR 21).
+     *
+     * @param checked 0 while authentication is off, when nothing is checked
+     */
+    private static InternalRaftRequest withCheckedRevision(InternalRaftRequest request, long checked) {
+        if (!request.hasTxn() || Long.compareUnsigned(request.getHeader().getAuthRevision(), checked) <= 0 || (checked != 0 && !hasRange(request.getTxn()))) {
+            return request;
+        }
+        return request.toBuilder().setHeader(request.getHeader().toBuilder().setAuthRevision(checked)).build();
+    }
+
+    private static boolean hasRange(TxnRequest txn) {
+        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream()).anyMatch(RequestOp::hasRequestRange);
     }
 
     /**

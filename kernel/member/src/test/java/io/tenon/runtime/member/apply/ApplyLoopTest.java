@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.Refusals;
 import io.tenon.api.config.Compat;
 import io.tenon.api.consensus.ConfState;
@@ -38,6 +39,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ApplyLoopTest {
     private static final long TIMEOUT_NANOS = Duration.ofSeconds(7).toNanos();
@@ -181,6 +184,23 @@ class ApplyLoopTest {
         step();
         assertEquals(Refusals.PERMISSION_DENIED, denied.refusal());
         assertEquals(List.of(), consensus.proposed);
+    }
+
+    /** With the token's revision, only this member would refuse the entry if authentication were turned off and on again before it. */
+    @ParameterizedTest
+    @CsvSource({"true, 1000, 7", "true, 6, 6", "false, 1000, 0"})
+    void transactionIsLoggedWithTheCheckedAuthRevision(boolean authOn, long ofToken, long logged) throws InvalidProtocolBufferException {
+        FakePermissions users = new FakePermissions();
+        users.authOn = authOn;
+        machines.add(users);
+        var request = InternalRaftRequest.newBuilder().setHeader(RequestHeader.newBuilder().setUsername("root").setAuthRevision(ofToken));
+        request.getTxnBuilder().addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFromUtf8("a"));
+        request.getTxnBuilder().addSuccessBuilder().getRequestRangeBuilder().setKey(ByteString.copyFromUtf8("a"));
+        loop.precheck().propose(request.build(), Precondition.NONE, new RecordedReply<>());
+        step();
+        List<Entry> entries = consensus.commit();
+        assertEquals(1, entries.size());
+        assertEquals(logged, InternalRaftRequest.parseFrom(entries.getFirst().data()).getHeader().getAuthRevision());
     }
 
     @Test

@@ -14,6 +14,8 @@ import java.util.List;
 
 /** Alarms and permissions as a test sets them: only {@code root} may do anything. */
 final class FakePermissions extends TestMachine implements AlarmPort, PermissionPort {
+    static final long REVISION = 7;
+
     boolean authOn = true;
     /** The only user with permissions. */
     String permitted = "root";
@@ -34,7 +36,7 @@ final class FakePermissions extends TestMachine implements AlarmPort, Permission
 
     @Override
     public RequestHeader asRoot() {
-        return authOn ? RequestHeader.newBuilder().setUsername("root").build() : RequestHeader.getDefaultInstance();
+        return authOn ? RequestHeader.newBuilder().setUsername("root").setAuthRevision(REVISION).build() : RequestHeader.getDefaultInstance();
     }
 
     @Override
