@@ -2,10 +2,13 @@ package io.tenon.listener;
 
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.tenon.api.ClientAddresses;
 import io.tenon.api.NodeControl;
 import io.tenon.api.Slot;
+import io.tenon.api.auth.Demand;
+import io.tenon.api.auth.Gate;
 import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.ClientPortChoice;
 import io.tenon.api.config.NodeConfig;
@@ -22,10 +25,13 @@ import io.tenon.listener.grpc.CallCounts;
 import io.tenon.listener.grpc.ServiceRegistry;
 import io.tenon.listener.grpc.WaitingCalls;
 import io.tenon.listener.http.AddedHandler;
+import io.tenon.listener.http.GuardedHandler;
 import io.tenon.listener.http.HttpApiHandler;
 import io.tenon.listener.http.HttpApiLimits;
 import io.tenon.listener.http.HttpHandlers;
 import io.tenon.listener.http.HttpSettings;
+import io.tenon.listener.login.LoginInterceptor;
+import io.tenon.listener.login.RequiredLogin;
 import io.tenon.listener.port.ClientPortException;
 import io.tenon.listener.port.ClientTls;
 import io.tenon.listener.port.ListenAddress;
@@ -85,6 +91,7 @@ public final class Listener {
     private final NodeConfig config;
     private final NodeControl node;
     private final KeptPorts sockets;
+    private final Gate gate;
     private final RequestMemory requests;
     private final ServiceRegistry services;
     private final HttpHandlers http;
@@ -95,7 +102,6 @@ public final class Listener {
     private final ServiceRegistration<NodeCalls> calls;
     private final ServiceRegistration<MetricSource> metrics;
     private final ServiceRegistration<ClientDrain> drain;
-    private final ServiceRegistration<BundleFaults.Recorder> warnings;
     private final ServiceRegistration<EventHook> bundleEvents;
     private volatile boolean stopping;
     private volatile Optional<WarmUp> warmUp = Optional.empty();
@@ -106,8 +112,9 @@ public final class Listener {
 
     @Activate
     public Listener(BundleContext context, @Reference NodeConfig config, @Reference(target = Slot.TARGET) NodeControl node,
-                    @Reference KeptPorts sockets, @Reference(target = Slot.TARGET) RequestMemory requests) {
+                    @Reference KeptPorts sockets, @Reference(target = Slot.TARGET) RequestMemory requests, @Reference(target = Slot.TARGET) Gate gate) {
         this.context = context;
+        this.gate = gate;
         this.sockets = sockets;
         this.requests = requests;
         this.config = config;
@@ -118,7 +125,6 @@ public final class Listener {
                 "extensive".equals(config.flags().get("metrics")) ? CallCounts.Detail.EXTENSIVE : CallCounts.Detail.BASIC);
         this.metrics = context.registerService(MetricSource.class, this::report, new Hashtable<>());
         this.calls = context.registerService(NodeCalls.class, services, new Hashtable<>());
-        this.warnings = context.registerService(BundleFaults.Recorder.class, new GateWarning(context), new Hashtable<>());
         this.bundleEvents = context.registerService(EventHook.class, (event, _) -> beforeBundleListeners(event), new Hashtable<>());
         this.opener = Thread.ofPlatform().name("tenon-client-open").daemon().unstarted(this::open);
         this.drain = context.registerService(ClientDrain.class, keepWaiting -> endServing(open -> open.drain(keepWaiting)), new Hashtable<>());
@@ -239,8 +245,7 @@ public final class Listener {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void bindService(BindableService service, ServiceReference<BindableService> reference) {
-        Optional.ofNullable(reference.getBundle()).ifPresent(GateWarning::check);
-        services.addService(service);
+        services.addService(service, guarded(service.bindService(), reference));
     }
 
     void unbindService(BindableService service) {
@@ -249,8 +254,24 @@ public final class Listener {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void bindDefinition(ServerServiceDefinition definition, ServiceReference<ServerServiceDefinition> reference) {
-        Optional.ofNullable(reference.getBundle()).ifPresent(GateWarning::check);
-        services.addService(definition);
+        services.addService(definition, guarded(definition, reference));
+    }
+
+    private ServerServiceDefinition guarded(ServerServiceDefinition service, ServiceReference<?> reference) {
+        return login(reference).map(login -> ServerInterceptors.intercept(service, new LoginInterceptor(login))).orElse(service);
+    }
+
+    /** Empty for a service that is declared public. */
+    private Optional<RequiredLogin> login(ServiceReference<?> reference) {
+        if (Boolean.parseBoolean(String.valueOf(reference.getProperty(RequiredLogin.PUBLIC)))) {
+            return Optional.empty();
+        }
+        Bundle bundle = Objects.requireNonNull(reference.getBundle(), "the service is no longer registered");
+        RequiredLogin login = RequiredLogin.of(gate, bundle);
+        if (login.demand() instanceof Demand.Admin) {
+            LOG.info("a bundle reads keys without Gate, so it serves only the role root while authentication is on bundle={}", name(bundle));
+        }
+        return Optional.of(login);
     }
 
     void unbindDefinition(ServerServiceDefinition definition) {
@@ -299,14 +320,14 @@ public final class Listener {
         removePaths(reference);
     }
 
-    static String name(Bundle bundle) {
+    private static String name(Bundle bundle) {
         return BundleName.of(bundle.getHeaders("")::get, bundle.getLocation()).text();
     }
 
     private void addPaths(ServiceReference<?> reference, Supplier<Handler> source) {
-        Optional.ofNullable(reference.getBundle()).ifPresent(GateWarning::check);
-        handlers.put(reference, source);
-        paths(reference).forEach(path -> http.addHandler(path, source));
+        Supplier<Handler> guarded = login(reference).<Supplier<Handler>>map(login -> new GuardedHandler(source, login)).orElse(source);
+        handlers.put(reference, guarded);
+        paths(reference).forEach(path -> http.addHandler(path, guarded));
     }
 
     /**
@@ -342,7 +363,6 @@ public final class Listener {
         // Last: handlers and services use it for calls within the process.
         calls.unregister();
         metrics.unregister();
-        warnings.unregister();
     }
 
     /** Only the first call has an effect; a later one waits for it. */

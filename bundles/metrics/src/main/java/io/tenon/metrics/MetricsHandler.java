@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** {@code /metrics}: asks every present source, and ignores the method of the request, as etcd does. */
-@Component(service = Handler.class, property = "tenon.http.path=/metrics")
+@Component(service = Handler.class, property = {"tenon.http.path=/metrics", "tenon.public=true"})
 public final class MetricsHandler extends Handler.Abstract {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsHandler.class);
     private static final String GZIP = "gzip";

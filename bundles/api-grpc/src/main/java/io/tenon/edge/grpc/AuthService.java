@@ -42,7 +42,7 @@ import org.osgi.service.component.annotations.Reference;
 /**
  * {@code etcdserverpb.Auth}. Permissions are checked when an entry is applied, on every member alike. A client that logs in may still send an expired token.
  */
-@Component(service = BindableService.class)
+@Component(service = BindableService.class, property = "tenon.public=true")
 public final class AuthService implements BindableService {
     private final CallServices calls;
     private final Auth auth;

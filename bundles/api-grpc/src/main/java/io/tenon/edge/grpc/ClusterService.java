@@ -18,7 +18,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** {@code etcdserverpb.Cluster}. */
-@Component(service = BindableService.class)
+@Component(service = BindableService.class, property = "tenon.public=true")
 public final class ClusterService implements BindableService {
     private final CallServices calls;
     private final Cluster cluster;

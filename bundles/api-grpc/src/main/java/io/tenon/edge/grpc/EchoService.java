@@ -7,6 +7,8 @@ import io.tenon.edge.grpc.call.CallServices;
 import io.tenon.edge.grpc.call.Demands;
 import io.tenon.edge.grpc.call.ServiceBuilder;
 import io.tenon.edge.grpc.call.UnaryMethod;
+import java.util.Hashtable;
+import java.util.Map;
 import java.util.Optional;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -28,7 +30,7 @@ public final class EchoService implements BindableService {
     public EchoService(BundleContext context, @Reference CallServices calls) {
         this.calls = calls;
         this.registration = Boolean.parseBoolean(context.getProperty(ENABLED))
-                ? Optional.of(context.registerService(BindableService.class, this, null))
+                ? Optional.of(context.registerService(BindableService.class, this, new Hashtable<>(Map.of("tenon.public", true))))
                 : Optional.empty();
     }
 

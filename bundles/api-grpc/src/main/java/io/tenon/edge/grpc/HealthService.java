@@ -33,7 +33,7 @@ import org.osgi.service.component.annotations.Reference;
  * {@code grpc.health.v1.Health}: the server as a whole is serving whenever its ports are open, except during a defragmentation that pauses it. Other names
  * are unknown.
  */
-@Component(service = BindableService.class)
+@Component(service = BindableService.class, property = "tenon.public=true")
 public final class HealthService implements BindableService {
     private static final Refusal UNKNOWN_SERVICE = Refusal.of(StatusCode.NOT_FOUND, "unknown service");
 

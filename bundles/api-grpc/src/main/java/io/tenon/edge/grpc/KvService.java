@@ -22,7 +22,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** {@code etcdserverpb.KV}. */
-@Component(service = BindableService.class)
+@Component(service = BindableService.class, property = "tenon.public=true")
 public final class KvService implements BindableService {
     private final CallServices calls;
     private final KeyValues keyValues;

@@ -19,7 +19,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** {@code etcdserverpb.Lease}. */
-@Component(service = BindableService.class)
+@Component(service = BindableService.class, property = "tenon.public=true")
 public final class LeaseService implements BindableService {
     private final CallServices calls;
     private final Leases leases;

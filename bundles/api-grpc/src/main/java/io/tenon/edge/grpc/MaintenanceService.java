@@ -29,7 +29,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** {@code etcdserverpb.Maintenance}: the methods that this node answers alone. */
-@Component(service = BindableService.class)
+@Component(service = BindableService.class, property = "tenon.public=true")
 public final class MaintenanceService implements BindableService {
     private final CallServices calls;
     private final Maintenance maintenance;

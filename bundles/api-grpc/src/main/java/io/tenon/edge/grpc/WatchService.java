@@ -16,7 +16,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** {@code etcdserverpb.Watch}. */
-@Component(service = BindableService.class)
+@Component(service = BindableService.class, property = "tenon.public=true")
 public final class WatchService implements BindableService {
     private final CallServices calls;
     private final Dependencies parts;

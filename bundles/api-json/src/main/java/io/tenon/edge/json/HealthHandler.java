@@ -23,7 +23,7 @@ import org.osgi.service.component.annotations.Reference;
  * {@code /health}: checks alarms, then the leader, then the read of a key; the first failure is the reason. {@code serializable=true} asks only this member,
  * and {@code exclude=NOSPACE} or {@code exclude=CORRUPT} ignores an alarm.
  */
-@Component(service = Handler.class, property = "tenon.http.path=/health")
+@Component(service = Handler.class, property = {"tenon.http.path=/health", "tenon.public=true"})
 public final class HealthHandler extends GetHandler {
     private final HealthChecks checks;
 

@@ -100,7 +100,7 @@ abstract class ProbeHandler extends GetHandler {
     }
 
     /** {@code /livez}: should this process be restarted? */
-    @Component(service = Handler.class, property = {"tenon.http.path=/livez", "tenon.http.path=/livez/*"})
+    @Component(service = Handler.class, property = {"tenon.http.path=/livez", "tenon.http.path=/livez/*", "tenon.public=true"})
     public static final class LivezHandler extends ProbeHandler {
 
         @Activate
@@ -112,7 +112,7 @@ abstract class ProbeHandler extends GetHandler {
     }
 
     /** {@code /readyz}: should clients be sent to this member? */
-    @Component(service = Handler.class, property = {"tenon.http.path=/readyz", "tenon.http.path=/readyz/*"})
+    @Component(service = Handler.class, property = {"tenon.http.path=/readyz", "tenon.http.path=/readyz/*", "tenon.public=true"})
     public static final class ReadyzHandler extends ProbeHandler {
 
         @Activate

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * {@code /debug/pprof/}, with {@code --enable-pprof}: the JVM's equivalents of Go's profiles. Only one recording runs at a time; it is stored in a temporary
  * file, not in memory.
  */
-@Component(service = Handler.class, property = {"tenon.http.path=/debug/pprof", "tenon.http.path=/debug/pprof/*"})
+@Component(service = Handler.class, property = {"tenon.http.path=/debug/pprof", "tenon.http.path=/debug/pprof/*", "tenon.public=true"})
 public final class ProfilesHandler extends GetHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ProfilesHandler.class);
     private static final String ROOT = "/debug/pprof/";

@@ -35,7 +35,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** {@code /debug/vars}, with the four variables that etcd publishes. Of Go's memory statistics it has those that apply to a JVM. */
-@Component(service = Handler.class, property = "tenon.http.path=/debug/vars")
+@Component(service = Handler.class, property = {"tenon.http.path=/debug/vars", "tenon.public=true"})
 public final class VarsHandler extends GetHandler {
     private static final Path LIMITS = Path.of("/proc/self/limits");
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");

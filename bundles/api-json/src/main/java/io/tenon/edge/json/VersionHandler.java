@@ -22,7 +22,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** {@code /version}. */
-@Component(service = Handler.class, property = "tenon.http.path=/version")
+@Component(service = Handler.class, property = {"tenon.http.path=/version", "tenon.public=true"})
 public final class VersionHandler extends GetHandler {
     private final Compat compat;
     private final Cluster cluster;

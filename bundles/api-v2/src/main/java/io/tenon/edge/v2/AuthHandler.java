@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** {@code /v2/auth}. */
-@Component(service = Handler.class, property = "tenon.http.path=/v2/auth/*")
+@Component(service = Handler.class, property = {"tenon.http.path=/v2/auth/*", "tenon.public=true"})
 public final class AuthHandler extends Handler.Abstract {
     private static final Logger LOG = LoggerFactory.getLogger(AuthHandler.class);
     private static final String PATH = "/v2/auth/";

@@ -25,7 +25,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** {@code /v2/keys}. */
-@Component(service = Handler.class, property = {"tenon.http.path=/v2/keys", "tenon.http.path=/v2/keys/*"})
+@Component(service = Handler.class, property = {"tenon.http.path=/v2/keys", "tenon.http.path=/v2/keys/*", "tenon.public=true"})
 public final class KeysHandler extends Handler.Abstract implements Graceful {
     private static final String PATH = "/v2/keys";
     private static final Set<String> METHODS = Set.of("HEAD", "GET", "PUT", "POST", "DELETE");

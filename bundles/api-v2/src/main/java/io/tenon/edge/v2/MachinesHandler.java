@@ -18,7 +18,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** {@code /v2/machines}: the client URLs of the members. */
-@Component(service = Handler.class, property = "tenon.http.path=/v2/machines")
+@Component(service = Handler.class, property = {"tenon.http.path=/v2/machines", "tenon.public=true"})
 public final class MachinesHandler extends Handler.Abstract {
     private final Cluster cluster;
 

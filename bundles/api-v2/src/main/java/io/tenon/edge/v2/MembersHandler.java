@@ -40,7 +40,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** {@code /v2/members}: the members of the v3 API, in the form of v2. */
-@Component(service = Handler.class, property = {"tenon.http.path=/v2/members", "tenon.http.path=/v2/members/*"})
+@Component(service = Handler.class, property = {"tenon.http.path=/v2/members", "tenon.http.path=/v2/members/*", "tenon.public=true"})
 public final class MembersHandler extends Handler.Abstract {
     private static final String PATH = "/v2/members";
     private static final String METHODS = "GET,POST,DELETE,PUT";

@@ -40,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** {@code /v2/stats}: the tree's counts, and this member's traffic with the others. */
-@Component(service = Handler.class, property = "tenon.http.path=/v2/stats/*")
+@Component(service = Handler.class, property = {"tenon.http.path=/v2/stats/*", "tenon.public=true"})
 public final class StatsHandler extends Handler.Abstract {
     private static final Logger LOG = LoggerFactory.getLogger(StatsHandler.class);
 

@@ -90,11 +90,16 @@ public final class ServiceRegistry extends HandlerRegistry implements NodeCalls,
 
     /** Serves the methods of a service from now on. */
     public void addService(BindableService service) {
-        add(new Entry(service, service.bindService(), new CallTracker(calls)));
+        addService(service, service.bindService());
     }
 
     public void addService(ServerServiceDefinition definition) {
-        add(new Entry(definition, definition, new CallTracker(calls)));
+        addService(definition, definition);
+    }
+
+    /** @param source the object by which the service is removed */
+    public void addService(Object source, ServerServiceDefinition definition) {
+        add(new Entry(source, definition, new CallTracker(calls)));
     }
 
     private void add(Entry entry) {

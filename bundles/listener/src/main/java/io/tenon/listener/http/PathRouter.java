@@ -1,9 +1,13 @@
 package io.tenon.listener.http;
 
+import io.tenon.api.Reply;
 import io.tenon.api.status.BundleFaults;
+import io.tenon.grpc.call.ClientToken;
 import io.tenon.http.DisconnectHandler;
 import io.tenon.http.HttpResponses;
+import io.tenon.http.RequestExecutor;
 import io.tenon.listener.grpc.WaitingCalls;
+import io.tenon.listener.login.RequiredLogin;
 import io.tenon.listener.port.ListenAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,6 +29,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.QuietException;
 import org.eclipse.jetty.server.Handler;
@@ -59,12 +64,15 @@ final class PathRouter extends Handler.Abstract {
     /** A handler, which is created and started once. */
     private sealed class Served implements Route {
         private final Supplier<Handler> source;
+        private final Optional<RequiredLogin> login;
         private final OpenRequests open = new OpenRequests();
         volatile Handler handler;
         private volatile boolean removed;
+        private volatile boolean stopped;
 
-        Served(Supplier<Handler> source) {
+        Served(Supplier<Handler> source, Optional<RequiredLogin> login) {
             this.source = source;
+            this.login = login;
         }
 
         /** Registers a request before it is handled. False if the handler was removed since the lookup, so that nothing would wait for the answer. */
@@ -85,6 +93,29 @@ final class PathRouter extends Handler.Abstract {
                     && !Thread.currentThread().isInterrupted()) {
                 endLongPolls();
                 LockSupport.parkNanos(POLL_NANOS);
+            }
+        }
+
+        /** Passes a request to the handler, after the check of its login. False if the handler does not take it. */
+        boolean serve(Request request, Response response, Callback callback) throws Exception {
+            if (login.isEmpty() || !login.get().applies()) {
+                return handle(request, response, callback);
+            }
+            String token = Optional.ofNullable(request.getHeaders().get(HttpHeader.AUTHORIZATION)).map(ClientToken::of).orElse("");
+            login.get().admit(token, getServer().getDescendant(AccessControl.class).certificateName(request), RequestExecutor.of(request),
+                    Reply.of(_ -> handleAdmitted(request, response, callback), refusal -> HttpRefusals.send(refusal, response, callback)));
+            return true;
+        }
+
+        private void handleAdmitted(Request request, Response response, Callback callback) {
+            try {
+                if (stopped) {
+                    sendUnavailable(response, callback);
+                } else if (!handle(request, response, callback)) {
+                    HttpResponses.notFound(response, callback);
+                }
+            } catch (Exception | Error failure) {
+                callback.failed(failure);
             }
         }
 
@@ -110,6 +141,7 @@ final class PathRouter extends Handler.Abstract {
 
         @Override
         public synchronized void stop() {
+            stopped = true;
             if (handler != null) {
                 LifeCycle.stop(handler);
             }
@@ -125,8 +157,8 @@ final class PathRouter extends Handler.Abstract {
         /** Held during the handler's start, which may block. A stop does not need it. */
         private final Object creation = new Object();
 
-        Isolated(String path, AddedHandler source) {
-            super(source);
+        Isolated(String path, AddedHandler source, Optional<RequiredLogin> login) {
+            super(source, login);
             threads = source.newThreads();
             refused = source.limits().refused();
             timeout = source.limits().timeout();
@@ -289,13 +321,18 @@ final class PathRouter extends Handler.Abstract {
 
     void put(String path, Supplier<Handler> source) {
         drainDeadlineNanos = OptionalLong.empty();
-        Served served = source instanceof AddedHandler added ? new Isolated(path, added) : new Served(source);
+        Served served = source instanceof GuardedHandler guarded ? route(path, guarded.source(), Optional.of(guarded.login()))
+                : route(path, source, Optional.empty());
         Optional<Route> before = replace(path, Optional.of(served));
         if (before.isPresent() && before.get() instanceof WaitingRequests waiting) {
             waiting.serve(this);
         } else {
             before.ifPresent(Route::stop);
         }
+    }
+
+    private Served route(String path, Supplier<Handler> source, Optional<RequiredLogin> login) {
+        return source instanceof AddedHandler added ? new Isolated(path, added, login) : new Served(source, login);
     }
 
     /**
@@ -358,7 +395,7 @@ final class PathRouter extends Handler.Abstract {
                 return true;
             }
             if (route.get() instanceof Served served && served.admit(request, response)) {
-                if (served.handle(request, response, callback)) {
+                if (served.serve(request, response, callback)) {
                     return true;
                 }
                 break;

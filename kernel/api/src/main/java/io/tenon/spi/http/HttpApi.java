@@ -21,7 +21,8 @@ public interface HttpApi {
 
     /**
      * Answers one request. Each request has its own virtual thread, which may block, and is interrupted when the client leaves or the bundle stops.
-     * Anonymous requests arrive here too: the client is authenticated by each call of {@code keys}.
+     * While authentication is on, anonymous requests arrive here only if the service has the property {@code tenon.public=true}. Each call of {@code keys}
+     * checks the client's permissions.
      *
      * <p>A {@link io.tenon.api.RefusedException} becomes a response with its text and the fitting status, such as 400, 401, 403 or 429. Any other exception
      * becomes the status 500, and the log names the bundle.

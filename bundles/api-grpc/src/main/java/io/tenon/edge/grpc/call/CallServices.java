@@ -25,6 +25,7 @@ import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.grpc.call.CertificateName;
+import io.tenon.grpc.call.ClientToken;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -48,13 +49,8 @@ public final class CallServices implements MetricSource, RequestParser.Memory {
     private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final Metadata.Key<String> HAS_LEADER = ascii("hasleader");
-    private static final Metadata.Key<String> TOKEN = ascii("token");
-    private static final Metadata.Key<String> AUTHORIZATION = ascii("authorization");
     /** Set by the JSON gateway of etcd, whose certificate says nothing about the user of a request (CVE-2018-16886). */
     private static final Metadata.Key<String> FROM_GATEWAY = ascii("grpcgateway-accept");
-    private static final String BEARER = "Bearer ";
-    /** Limit for tokens, which streams keep. A longer one is cut off, which is no problem: it is invalid anyway. */
-    private static final int MOST_TOKEN_LETTERS = 64 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(CallServices.class);
 
@@ -211,21 +207,9 @@ public final class CallServices implements MetricSource, RequestParser.Memory {
         return leader.isLearner();
     }
 
-    private static String token(Metadata headers) {
-        String token = headers.get(TOKEN);
-        if (token == null) {
-            token = headers.get(AUTHORIZATION);
-        }
-        if (token == null) {
-            return "";
-        }
-        int start = token.startsWith(BEARER) ? BEARER.length() : 0;
-        return token.substring(start, Math.min(token.length(), start + MOST_TOKEN_LETTERS));
-    }
-
     /** The context of a call that has just begun, with its client's token and the name in its certificate, if certificates log clients in. */
     public static CallContext context(EventLoopQueue loopQueue, Attributes attributes, Metadata headers) {
-        CallContext context = loopQueue.context(token(headers));
+        CallContext context = loopQueue.context(ClientToken.of(headers));
         String name = attributes.get(CertificateName.KEY);
         return name == null || headers.containsKey(FROM_GATEWAY) ? context : context.certified(name);
     }

@@ -11,7 +11,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** {@code v3electionpb.Election}. Created at start-up, so the work is done in {@link Elections}, which the first call loads. */
-@Component(service = BindableService.class)
+@Component(service = BindableService.class, property = "tenon.public=true")
 public final class ElectionService implements BindableService {
     private final CallServices calls;
     private final ConcurrencyCalls starter;

@@ -34,7 +34,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** {@code /v3/...}: etcd's gRPC methods for clients that speak JSON. */
-@Component(service = Handler.class, property = {"tenon.http.path=/v3/*", "tenon.http.path=/v3beta/*"})
+@Component(service = Handler.class, property = {"tenon.http.path=/v3/*", "tenon.http.path=/v3beta/*", "tenon.public=true"})
 public final class GatewayHandler extends Handler.Abstract implements Graceful {
     private static final String ROOT = "/v3";
     private static final String OLD_ROOT = "/v3beta";

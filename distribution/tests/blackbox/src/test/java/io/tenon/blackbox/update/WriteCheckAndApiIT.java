@@ -1,21 +1,21 @@
 package io.tenon.blackbox.update;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
 import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.GatewayClient;
 import io.tenon.blackbox.TenonServer;
+import io.tenon.harness.RawCalls;
 import io.tenon.servers.Await;
-import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -29,13 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** A deployed bundle with a check of writes and an HTTP API, on a member with authentication. The user bob may use the keys below {@code /notes/bob/}. */
 class WriteCheckAndApiIT {
     private static final String REASON = "etcdserver: write refused: bad word";
-    private static final String WARNING = "reads keys without Gate";
 
     @TempDir
     private static Path folder;
     private static ImageCopy image;
     private static TenonServer server;
-    private static byte[] notes;
     private static GatewayClient anonymous;
     private static GatewayClient bob;
     private static GatewayClient root;
@@ -44,7 +42,6 @@ class WriteCheckAndApiIT {
 
     @BeforeAll
     static void start() throws Exception {
-        notes = OutsideBundle.build(folder, "notes");
         image = ImageCopy.withShortPoll(folder);
         server = TenonServer.startFrom(image.home(), folder.resolve("data"), "--tenon-audit", "--bcrypt-cost=4", "--tenon-quotas=/notes/full/=0keys");
         anonymous = new GatewayClient(server);
@@ -62,7 +59,8 @@ class WriteCheckAndApiIT {
         ok(anonymous, "auth/enable", "{}");
         root = login("root");
         bob = login("bob");
-        deploy(notes, "1.0.0");
+        image.deploy("notes.jar", OutsideBundle.build(folder, "notes"));
+        server.awaitPrinted("notes 1.0.0 runs");
     }
 
     @AfterAll
@@ -71,14 +69,13 @@ class WriteCheckAndApiIT {
         server.close();
     }
 
-    private static void deploy(byte[] jar, String version) throws IOException {
-        image.deploy("notes.jar", ImageCopy.version(jar, version));
-        server.awaitPrinted("notes " + version + " runs");
+    private static GatewayClient login(String name) throws Exception {
+        return new GatewayClient(server, "Authorization", "Bearer " + token(name));
     }
 
-    private static GatewayClient login(String name) throws Exception {
+    private static String token(String name) throws Exception {
         String answer = ok(anonymous, "auth/authenticate", "{'name':'" + name + "','password':'p'}");
-        return new GatewayClient(server, "Authorization", "Bearer " + JsonParser.parseString(answer).getAsJsonObject().get("token").getAsString());
+        return JsonParser.parseString(answer).getAsJsonObject().get("token").getAsString();
     }
 
     /** Calls the JSON gateway. Text in angle brackets becomes a string in Base64. */
@@ -182,14 +179,25 @@ class WriteCheckAndApiIT {
     }
 
     @Test
-    void onlyAnApiThatReadsWithoutGateGetsAWarning() throws Exception {
-        assertFalse(server.log().contains(WARNING), server::log);
-        // bnd writes this header for a reference to the service.
-        deploy(ImageCopy.withManifest(notes, manifest -> manifest.replace("Bundle-Version:",
-                "Require-Capability: osgi.service;filter:=\"(objectClass=io.tenon.api.kv.KeyValues)\";effective:=active\r\nBundle-Version:")), "1.0.1");
-        awaitNamed(WARNING);
-        assertContains("Warning: the bundle com.example.notes serves clients and " + WARNING, server.shell().run("diag").output());
-        deploy(notes, "1.0.2");
-        assertFalse(server.shell().run("diag").output().contains(WARNING));
+    void apiNeedsALoginAlsoIfItReadsNoKey() throws Exception {
+        assertEquals("401 etcdserver: user name is empty", rest(anonymous, "bob/a?do=nothing", ""));
+    }
+
+    @Test
+    void bundleThatReadsWithoutGateServesOnlyRoot() throws Exception {
+        image.deploy("unguarded.jar", OutsideBundle.build(folder, "unguarded"));
+        server.awaitPrinted("unguarded 1.0.0 runs");
+        for (String path : List.of("/unguarded/api", "/unguarded/handler")) {
+            assertEquals("403 etcdserver: permission denied", bob.outcome(path, "").strip());
+            assertEquals("401 etcdserver: user name is empty", anonymous.outcome(path, "").strip());
+        }
+        assertEquals("200 keys 1", root.outcome("/unguarded/api", ""));
+        assertEquals("200", root.outcome("/unguarded/handler", "").strip());
+        assertEquals("200 up", anonymous.outcome("/unguarded/public", ""));
+        try (RawCalls calls = new RawCalls(server.endpoint())) {
+            assertEquals(List.of("etcdserver: user name is empty", "etcdserver: invalid auth token", "etcdserver: permission denied", "served"),
+                    Stream.of("", "forged", token("bob"), token("root"))
+                            .map(token -> calls.unary("unguarded.Service/Ask", new byte[0], Map.of("token", token)).status().getDescription()).toList());
+        }
     }
 }

@@ -57,7 +57,7 @@ final class CheckSteps {
             probeAuthentication(paths);
         }
         if (member.lacksGate()) {
-            runner.note("warning: the bundle serves clients and reads keys without Gate, so it may bypass authentication");
+            runner.note("the bundle reads keys without Gate, so it serves only the role root while authentication is on");
         }
         runFittingSuites(services, engines);
         ScratchLoad load = new ScratchLoad(member, subject.prefix(), paths);

@@ -188,7 +188,7 @@ final class ScratchMember {
         return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
     }
 
-    /** True if the member has warned that a bundle may bypass authentication. */
+    /** True if the member has said that a bundle reads keys without checking permissions. */
     boolean lacksGate() {
         return lacksGate;
     }
@@ -205,7 +205,7 @@ final class ScratchMember {
                 isReady = true;
             } else if (entry.contains("shell is reached")) {
                 hasShell = true;
-            } else if (entry.contains("may bypass authentication")) {
+            } else if (entry.contains("reads keys without Gate")) {
                 lacksGate = true;
             }
             lastEntries.add(entry);

@@ -56,7 +56,8 @@ public final class PlantedServices implements BundleActivator, CallFilter {
         bundle.registerService(WriteCheck.class, (put, _) -> check(put), null);
         bundle.registerService(MetricSource.class, sink -> sink.gauge("planted_ratio", "A ratio.", 1 / (has("metric-throws") ? 0 : 1)), null);
         bundle.registerService(BackupTargetProvider.class, new PlantedTargets(), null);
-        bundle.registerService(HttpApi.class, this::read, new Hashtable<>(Map.of(has("api-without-path") ? "path" : "tenon.http.path", "/planted/*")));
+        bundle.registerService(HttpApi.class, this::read,
+                new Hashtable<>(Map.of(has("api-without-path") ? "path" : "tenon.http.path", "/planted/*", "tenon.public", true)));
         bundle.registerService(Object.class, this,
                 new Hashtable<>(Map.of("osgi.command.scope", "planted", "osgi.command.function", has("command-misspelled") ? "nmae" : "name")));
     }
