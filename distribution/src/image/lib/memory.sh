@@ -5,9 +5,9 @@
 # The JVM's own part of a node under load: classes, compiled code, threads, and buffers of a fixed size. It includes a margin for the kernel's tables and
 # sockets. NativeBudget divides what this and the heap leave.
 JVM_MIB=120
-# The optimizing compiler adds its code and its work space. Without the cache of "tenon prepare", all classes are private memory.
+# The optimizing compiler adds its code and its work space. Classes are private memory, unless the cache of "tenon prepare" has a fixed address.
 OPTIMIZER_MIB=32
-UNCACHED_CLASSES_MIB=28
+PRIVATE_CLASSES_MIB=28
 # Each processor beyond these adds threads of the collector and of the ports, with their buffers. A node with low memory uses one for each part of its limit.
 MIN_PROCESSORS=2
 PROCESSOR_MIB=2
@@ -229,7 +229,7 @@ fit_node() {
     [ "$memory_mib" -ge "$MIN_OPTIMIZER_LIMIT_MIB" ] || TENON_TUNING=${TENON_TUNING:-small}
     jvm_mib=$JVM_MIB
     [ "$TENON_TUNING" = small ] || jvm_mib=$((jvm_mib + OPTIMIZER_MIB))
-    [ -n "$2" ] || jvm_mib=$((jvm_mib + UNCACHED_CLASSES_MIB))
+    [ -n "$2" ] && [ "$TENON_TUNING" = small ] || jvm_mib=$((jvm_mib + PRIVATE_CLASSES_MIB))
     low_memory_options=
     processor_option=
     if [ "$memory_mib" -lt "$LOW_MEMORY_MIB" ]; then

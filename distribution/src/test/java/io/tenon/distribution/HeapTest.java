@@ -113,13 +113,13 @@ class HeapTest {
     void lowLimitKeepsThePartOfTheJvmSmall() throws IOException {
         assertEquals("106m small 256 120 2 jvm/low-memory.options 2", fitNode("", "cache", container(256, 0, 0)));
         assertEquals("84m small 256 148 2 jvm/low-memory.options 2", fitNode("", "", container(256, 0, 0)));
-        assertEquals("256m 512 156 4 jvm/low-memory.options 2", fitNode("", "cache", container(512, 0, 0)));
-        assertEquals("256m 1024 152", fitNode("", "cache", container(1024, 0, 0)));
+        assertEquals("256m 512 184 4 jvm/low-memory.options 2", fitNode("", "cache", container(512, 0, 0)));
+        assertEquals("256m 1024 180", fitNode("", "cache", container(1024, 0, 0)));
     }
 
     @Test
     void settingsOfTheOperatorStayUnderALowLimit() throws IOException {
-        assertEquals("81m default 256 152 2 jvm/low-memory.options 4", fitNode("TENON_TUNING=default MALLOC_ARENA_MAX=4", "cache", container(256, 0, 0)));
+        assertEquals("64m default 256 180 2 jvm/low-memory.options 4", fitNode("TENON_TUNING=default MALLOC_ARENA_MAX=4", "cache", container(256, 0, 0)));
         assertEquals("128m small 256 120 2 jvm/low-memory.options 2", fitNode("TENON_HEAP=128m", "cache", container(256, 0, 0)));
         for (String variable : List.of("TENON_JAVA_OPTS", "JAVA_TOOL_OPTIONS")) {
             assertEquals("84m small 256 148 16 jvm/low-memory.options 2",
@@ -131,16 +131,16 @@ class HeapTest {
     void nodeGetsNoMoreProcessorsThanItHas() throws IOException {
         Map<String, String> files = new HashMap<>(container(768, 0, 0));
         files.put("sys/fs/cgroup/cpu.max", "max 100000\n");
-        assertEquals("256m 768 160 6 jvm/low-memory.options 2", fitNode("", "cache", files));
-        assertEquals("256m 768 152 1 jvm/low-memory.options 2", fitNode("nproc() { echo 1; }", "cache", files));
+        assertEquals("256m 768 188 6 jvm/low-memory.options 2", fitNode("", "cache", files));
+        assertEquals("256m 768 180 1 jvm/low-memory.options 2", fitNode("nproc() { echo 1; }", "cache", files));
         files.put("sys/fs/cgroup/cpu.max", "250000 100000\n");
-        assertEquals("256m 768 154 3 jvm/low-memory.options 2", fitNode("", "cache", files));
+        assertEquals("256m 768 182 3 jvm/low-memory.options 2", fitNode("", "cache", files));
     }
 
     @Test
     void processorQuotaOfVersion1Applies() throws IOException {
         String cpu = "sys/fs/cgroup/cpu,cpuacct/pod/";
-        assertEquals("256m 768 152 1 jvm/low-memory.options 2", fitNode("", "cache", Map.of("proc/meminfo", "MemTotal: 786432 kB\n",
+        assertEquals("256m 768 180 1 jvm/low-memory.options 2", fitNode("", "cache", Map.of("proc/meminfo", "MemTotal: 786432 kB\n",
                 "proc/self/mountinfo", V1 + "36 31 0:33 / /sys/fs/cgroup/cpu,cpuacct rw - cgroup cgroup rw,cpu,cpuacct\n",
                 "proc/self/cgroup", "5:cpuset:/\n3:cpu,cpuacct:/pod/node\n",
                 cpu + "node/cpu.cfs_quota_us", "-1\n", cpu + "node/cpu.cfs_period_us", "100000\n",
