@@ -24,7 +24,8 @@ import java.util.regex.Pattern;
  */
 record TrustedSigners(Path file, Map<ByteString, String> names) {
     static final String FLAG = "--tenon-rollout-signers-file";
-    private static final Pattern BEGIN = Pattern.compile("-----BEGIN (?:CERTIFICATE|PUBLIC KEY)-----");
+    /** Either end of a block, also if it has lost dashes or has another label. */
+    private static final Pattern BOUNDARY = Pattern.compile("(?:BEGIN|END) [A-Z0-9 ]*(?:CERTIFICATE|PUBLIC KEY)");
     /** A key whose lines are commented out is withdrawn. A line of Base64 may begin with two slashes, so they hide only a line with a boundary. */
     private static final Pattern COMMENT = Pattern.compile("(?m)^[\\h\\ufeff]*(?:#|;|//(?=.*-----)).*$");
     private static final int KEY_ID_DIGITS = 16;
@@ -35,8 +36,9 @@ record TrustedSigners(Path file, Map<ByteString, String> names) {
         try {
             String text = COMMENT.matcher(SmallTextFile.read(file)).replaceAll("");
             List<Pem.Block> blocks = Pem.blocks(text).stream().filter(block -> block.isCertificate() || block.label().equals("PUBLIC KEY")).toList();
-            if (blocks.size() != BEGIN.matcher(text).results().count()) {
-                throw new GeneralSecurityException("a block has no END line, or is not Base64");
+            if (2L * blocks.size() != BOUNDARY.matcher(text).results().count()) {
+                throw new GeneralSecurityException("a block lacks an intact BEGIN or END line, has another label than CERTIFICATE or PUBLIC KEY, "
+                        + "or is not Base64");
             }
             for (Pem.Block block : blocks) {
                 PublicKey key = block.publicKey();

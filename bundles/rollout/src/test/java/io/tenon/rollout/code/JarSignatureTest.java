@@ -299,6 +299,10 @@ class JarSignatureTest {
         ops.sign(jar);
         Files.writeString(signers, ops.certificate().substring(0, 100) + "\n" + ops.certificate());
         assertJarRefused("signers.pem has a malformed certificate");
+        Files.writeString(signers, ops.certificate().substring(1) + ops.certificate());
+        assertJarRefused("lacks an intact BEGIN or END line");
+        Files.writeString(signers, ops.certificate().replace("CERTIFICATE", "TRUSTED CERTIFICATE") + ops.certificate());
+        assertJarRefused("has another label");
         Files.write(signers, ops.key().getCertificate().getEncoded());
         assertJarRefused("keytool -exportcert -rfc");
         Files.writeString(signers, "");

@@ -141,8 +141,10 @@ public final class RootAccount implements StartCheck {
         } catch (IOException | InvalidPathException unreadable) {
             throw new IOException("--" + FLAG + ": " + unreadable.getMessage(), unreadable);
         }
-        if (password.isEmpty() || password.contains("\n") || password.getBytes(StandardCharsets.UTF_8).length > MAX_PASSWORD_BYTES) {
-            throw new IOException("--" + FLAG + ": " + file + " must have one line with a password of 1 to " + MAX_PASSWORD_BYTES + " bytes");
+        long lines = password.chars().filter(each -> each == '\n').count() + 1;
+        if (password.isEmpty() || lines > 1 || password.getBytes(StandardCharsets.UTF_8).length > MAX_PASSWORD_BYTES) {
+            throw new IOException("--" + FLAG + ": " + file + " must have one line with a password of 1 to " + MAX_PASSWORD_BYTES + " bytes"
+                    + (lines > 1 ? "; it has " + lines + " lines, and empty ones count too" : ""));
         }
         return password;
     }

@@ -67,7 +67,7 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
         if (root instanceof Mapping keys) {
             reader.top(keys);
         } else if (!root.isNull()) {
-            throw new FileLocation(file, root.line()).refuse("has no keys; a line of this file is \"name: value\"");
+            throw new FileLocation(file, root.line()).refuse("has no keys; a line of this file is \"name: value\", with a plain space after the colon");
         }
         return new ConfigFile(reader.flags, reader.lines, reader.notices, reader.ignored);
     }

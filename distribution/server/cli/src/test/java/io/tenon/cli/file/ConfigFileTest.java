@@ -191,8 +191,8 @@ class ConfigFileTest {
                 "peer-transport-security: /c");
         assertRefused("f.yml: line 2: allowed-cn is not available for clients in this version of Tenon; use allowed-hostname, or roles for users",
                 "client-transport-security:\n  allowed-cn: [admin]");
-        assertRefused("f.yml: line 1: has no keys; a line of this file is \"name: value\"", "hello");
-        assertRefused("f.yml: line 1: has no keys; a line of this file is \"name: value\"", "- a");
+        assertRefused("f.yml: line 1: has no keys; a line of this file is \"name: value\", with a plain space after the colon", "hello");
+        assertRefused("f.yml: line 1: has no keys; a line of this file is \"name: value\", with a plain space after the colon", "- a");
         assertRefused("f.yml: line 1: has an alias without an anchor; put a value that begins with * in quotes", "name: *a");
         for (String star : List.of("cors: *", "tenon-rate-limits: *=100/s", "tenon-rate-limits: [a=1/s, *=100/s]", "cors: *.example.com")) {
             String message = assertThrows(ConfigFileException.class, () -> parse(star)).getMessage();

@@ -65,7 +65,7 @@ class HeldStartIT {
 
     @Test
     void startEndsIfTheCheckFails() throws IOException {
-        assertStartEnds(ImageCopy.in(folder), "two\nlines\n", "must have one line with a password");
+        assertStartEnds(ImageCopy.in(folder), "sesame\n\n", "it has 2 lines, and empty ones count too");
     }
 
     @Test
