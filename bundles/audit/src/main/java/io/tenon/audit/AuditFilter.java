@@ -72,7 +72,7 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
         this.lines = lines;
         this.clockNanos = clockNanos;
         strict = config.isOn("tenon-audit-strict");
-        policy = new AuditPolicy(config.text("tenon-audit-reads"));
+        policy = new AuditPolicy(config.text(AuditPolicy.READS_FLAG));
         writer = new AuditWriter(queue, lines, new AuditWriter.Output(AuditFolder.of(config), config.number("tenon-audit-max-bytes"), disk), clockNanos);
         thread = Thread.ofPlatform().name("tenon-audit").daemon().unstarted(writer::run);
     }

@@ -8,14 +8,15 @@ import io.tenon.api.call.Client;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
 import io.tenon.api.call.KeyAccess;
+import io.tenon.api.config.NameList;
 import io.tenon.api.kv.KeyPrefix;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Decides which calls are recorded, and which of them the strict mode refuses. Immutable. */
 final class AuditPolicy {
+    static final String READS_FLAG = "tenon-audit-reads";
     private static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
     /**
      * These errors deny access, although their status does not say so. A request without a token gets the first one. With the behaviour of etcd 3.5, the calls
@@ -43,8 +44,12 @@ final class AuditPolicy {
 
     /** @param readPrefixes the value of {@code --tenon-audit-reads} */
     AuditPolicy(String readPrefixes) {
-        this.readPrefixes = Stream.of(readPrefixes.split(",")).map(String::strip).filter(prefix -> !prefix.isEmpty())
-                .map(prefix -> prefix.equals("*") ? ByteString.EMPTY : ByteString.copyFromUtf8(prefix)).toList();
+        this.readPrefixes = readPrefixes(readPrefixes);
+    }
+
+    /** Refuses a mistyped value, because nobody would notice that the reads are missing. */
+    static List<ByteString> readPrefixes(String value) {
+        return NameList.items(value).stream().map(item -> item.equals("*") ? "" : NameList.prefix(READS_FLAG, item)).map(ByteString::copyFromUtf8).toList();
     }
 
     static Result resultOf(EndedCall ended) {

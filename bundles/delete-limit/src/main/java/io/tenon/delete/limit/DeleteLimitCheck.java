@@ -25,7 +25,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -66,7 +65,7 @@ public final class DeleteLimitCheck implements DeleteCheck, DeleteLimit, MetricS
     DeleteLimitCheck(NodeConfig config, Gate gate, LongSupplier clockNanos) {
         this.gate = gate;
         this.clockNanos = clockNanos;
-        prefixes = Stream.of(config.text("tenon-protect").split(",")).map(String::strip).filter(prefix -> !prefix.isEmpty()).map(ProtectedPrefix::of).toList();
+        prefixes = ProtectFlagCheck.prefixes(config).stream().map(ProtectedPrefix::of).toList();
         long given = config.number("tenon-delete-limit");
         mostKeys = given > 0 ? OptionalLong.of(given) : prefixes.isEmpty() ? OptionalLong.of(USUAL_MOST_KEYS) : OptionalLong.empty();
     }

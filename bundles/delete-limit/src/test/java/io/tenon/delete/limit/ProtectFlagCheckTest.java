@@ -19,8 +19,8 @@ class ProtectFlagCheckTest {
     void onlyListsThatWouldProtectNothingAreRefused() {
         check("/a/,\r\n /my app/ ,b,\n");
         for (String list : List.of("/a/\n/b/", "/a/ /b/", "a b", "/a/;/b/", "\"/a/\"", "'/a/,/b/'", "[/a/, /b/]", "- /a/", "*/a/", "/a/*.b",
-                "/a/*/b/", "/a/*", "*")) {
-            assertTrue(assertThrows(BadFlagException.class, () -> check(list), list).getMessage().startsWith("--tenon-protect "));
+                "/a/*/b/", "/a/*", "*", "/app/，/jobs/")) {
+            assertTrue(assertThrows(BadFlagException.class, () -> check(list), list).getMessage().startsWith("--tenon-protect: "));
         }
     }
 }

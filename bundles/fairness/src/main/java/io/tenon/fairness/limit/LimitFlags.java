@@ -2,6 +2,7 @@ package io.tenon.fairness.limit;
 
 import io.tenon.api.call.ClientLimits.Mode;
 import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.NameList;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.text.JsonStrings;
 import io.tenon.api.text.Sizes;
@@ -27,8 +28,10 @@ public final class LimitFlags implements FlagCheck {
 
     private static final Pattern CALLS = Pattern.compile("([0-9]{1,15}) ?(?:calls?)?/s");
     private static final Pattern KEYS = Pattern.compile("([0-9]{1,15}) ?keys?");
-    /** A name that would match nothing: it has a line break, a quote or a list's dash around it, or another prefix or amount within it (ADR 58). */
-    private static final Pattern MISTYPED = Pattern.compile("(?i)\\p{Cntrl}|^([\"'“‘;]|- )|[\"'”’]$|=\\h*(unlimited|[0-9.]+\\h*[a-z/]+)[\\h;]|[\\h;]/");
+    /** An item ends with its first amount, so a comma is missing if a name has one. */
+    private static final Pattern AMOUNT = Pattern.compile("(?i)=(?:unlimited|[0-9.]+ ?(?:/s|[a-z]))");
+    /** These names of clients are outside the grammar of {@link NameList}: all other clients, and an IPv6 address or network in brackets. */
+    private static final Pattern SPECIAL_CLIENT = Pattern.compile("\\*|\\[[\\w:.%]+](?:/[0-9]+)?");
 
     @Override
     public void check(NodeConfig config) {
@@ -77,23 +80,18 @@ public final class LimitFlags implements FlagCheck {
 
     private static List<Limit> parse(String flag, String value, BiFunction<String, String, Optional<Limit>> reader, String forms) {
         Map<String, Limit> limits = new LinkedHashMap<>();
-        for (String item : value.split(",", -1)) {
-            if (item.isBlank()) {
-                continue;
-            }
+        for (String item : NameList.items(value)) {
             // Names may contain the sign, and amounts do not.
             int sign = item.lastIndexOf('=');
-            String name = item.substring(0, Math.max(sign, 0)).strip();
+            String typed = item.substring(0, Math.max(sign, 0)).strip();
+            String name = name(flag, typed);
             Limit limit = reader.apply(name, item.substring(sign + 1).strip().toLowerCase(Locale.ROOT)).filter(_ -> !name.isEmpty())
                     .orElseThrow(() -> refused(flag, item, "is not of the form " + forms));
             if (name.length() > MAX_NAME_LENGTH) {
                 throw refused(flag, item, "has a name of more than " + MAX_NAME_LENGTH + " characters");
             }
-            if (MISTYPED.matcher(name).find()) {
-                throw refused(flag, item, "is not one item: put commas between items, and no quotes around names");
-            }
-            if ((name.endsWith("*") || name.contains("*/") || name.contains("/*")) && !(name.equals("*") && flag.equals(RATES))) {
-                throw refused(flag, item, "has a pattern: write a prefix or a client's name without the star");
+            if (AMOUNT.matcher(typed).find()) {
+                throw refused(flag, item, "has two amounts. Put commas between the items. If the first = is a part of the name, write it as \\x3d");
             }
             limits.merge(name, limit, (one, other) -> combine(one, other).orElseThrow(() -> refused(flag, item, "contradicts an earlier limit")));
         }
@@ -101,6 +99,13 @@ public final class LimitFlags implements FlagCheck {
             throw BadFlagException.refused("--" + flag + " has " + limits.size() + " names, and at most " + MAX_NAMES + " are allowed");
         }
         return List.copyOf(limits.values());
+    }
+
+    private static String name(String flag, String typed) {
+        if (flag.equals(QUOTAS)) {
+            return NameList.prefix(flag, typed);
+        }
+        return SPECIAL_CLIENT.matcher(typed).matches() ? typed : NameList.name(flag, typed);
     }
 
     /** A name may have one limit of each unit. */

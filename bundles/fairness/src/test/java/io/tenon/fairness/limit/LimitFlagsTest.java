@@ -46,12 +46,14 @@ class LimitFlagsTest {
     @Test
     void itemsThatWouldMatchNothingAreRefused() {
         for (String value : List.of("/a/=2keys\n/b/=2keys\n", "/a/=2keys /b/=2keys", "/a/=1GiB;/b/=2keys", "/a/*=2keys", "*=2keys", "\"/a/\"=2keys",
-                "'/a/=2keys'", "- /a/=2keys", "/a/*.b=2keys", "/a/*/b/=2keys", "/a/ /b/=2keys")) {
+                "'/a/=2keys'", "- /a/=2keys", "/a/*.b=2keys", "/a/*/b/=2keys", "/a/ /b/=2keys", "/a/=100keys，/b/=500keys", "/a/=1keys/b/=2keys")) {
             assertThrows(BadFlagException.class, () -> LimitFlags.quotas(value), value);
         }
-        for (String value : List.of("alice=100/s; bob=50/s", "alice=unlimited *=50/s", "batch-*=5/s")) {
+        for (String value : List.of("alice=100/s; bob=50/s", "alice=unlimited *=50/s", "batch-*=5/s", "batch=100/s|web=500/s",
+                "web=500/s, # the nightly import 127.0.0.1=1/s", "a=1/s+b=2/s")) {
             assertThrows(BadFlagException.class, () -> LimitFlags.rates(value), value);
         }
         assertEquals(List.of("CN=Batch Jobs", "b"), LimitFlags.rates("CN=Batch Jobs=1/s,\r\n b = 1/s\n").stream().map(Limit::name).toList());
+        assertEquals(List.of("/shard=1/", "/a=1k/"), LimitFlags.quotas("/shard=1/=1keys,/a\\x3d1k/=1keys").stream().map(Limit::name).toList());
     }
 }

@@ -2,6 +2,7 @@ package io.tenon.rollout.member;
 
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.config.NameList;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.rollout.code.SignedJars;
 import io.tenon.rollout.record.ChoiceSubject;
@@ -22,8 +23,12 @@ public record MemberPolicy(Set<String> locked, boolean acceptsCode) {
     private static final Set<String> NEVER_STOPPED = Set.of("listener", "api-grpc", "watch", "transport-http", "shell", "rollout");
 
     public static MemberPolicy of(NodeConfig config, SignedJars jars) {
-        return new MemberPolicy(Stream.of(config.text(LOCK_FLAG).split(",")).map(word -> word.strip().replaceFirst("^--", "")).filter(word -> !word.isEmpty())
-                .collect(Collectors.toUnmodifiableSet()), jars.acceptsCode());
+        return new MemberPolicy(locks(config), jars.acceptsCode());
+    }
+
+    /** The words of the flag, which has the grammar of other protections. */
+    public static Set<String> locks(NodeConfig config) {
+        return NameList.prefixes(LOCK_FLAG, config.text(LOCK_FLAG)).stream().map(word -> word.replaceFirst("^--", "")).collect(Collectors.toUnmodifiableSet());
     }
 
     /** @param value empty for the removal of a choice */

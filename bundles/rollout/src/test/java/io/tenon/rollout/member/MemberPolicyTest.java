@@ -2,9 +2,14 @@ package io.tenon.rollout.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.Flags;
+import io.tenon.rollout.peer.RolloutFlagCheck;
 import io.tenon.rollout.record.ChoiceSubject;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -68,5 +73,11 @@ class MemberPolicyTest {
     void bundlesThatAllNeedAreNotStopped(String bundle) {
         assertTrue(OPEN.refusal(ChoiceSubject.state(bundle), Optional.of(ChoiceSubject.STOPPED)).isPresent());
         assertEquals(Optional.empty(), OPEN.refusal(ChoiceSubject.state(bundle), Optional.of(ChoiceSubject.RUNNING)));
+    }
+
+    @Test
+    void mistypedListOfLocksIsRefused() {
+        assertEquals(Set.of("log-level", "audit"), MemberPolicy.locks(Flags.parse(Map.of("tenon-rollout-locked", "--log-level, audit"))));
+        assertThrows(BadFlagException.class, () -> new RolloutFlagCheck().check(Flags.parse(Map.of("tenon-rollout-locked", "log-level audit"))));
     }
 }

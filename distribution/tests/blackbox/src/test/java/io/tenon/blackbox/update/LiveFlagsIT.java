@@ -227,7 +227,7 @@ class LiveFlagsIT {
         try (TenonServer other = TenonServer.start(folder.resolve("kept"), "--tenon-audit"); EtcdClient before = new EtcdClient(other)) {
             before.putOk("/a/1", ByteString.EMPTY);
             before.putOk("/a/2", ByteString.EMPTY);
-            assertContains("tenon-protect takes prefixes", other.shell().run("config set tenon-protect '/a/*'").output());
+            assertContains("has the unexpected character", other.shell().run("config set tenon-protect '/a/*'").output());
             other.shell().run("config set tenon-protect=/a/ tenon-audit=false --keep").ok();
             other.stop();
             other.start();
