@@ -1,7 +1,5 @@
 package io.tenon.listener.login;
 
-import java.util.Optional;
-
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -13,9 +11,16 @@ import io.tenon.api.Reply;
 import io.tenon.api.status.BundleFaults;
 import io.tenon.grpc.call.CertificateName;
 import io.tenon.grpc.call.ClientToken;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Starts the calls of a gRPC service only after the client's login was checked. */
 public record LoginInterceptor(RequiredLogin login) implements ServerInterceptor {
+    private static final Logger LOG = LoggerFactory.getLogger(LoginInterceptor.class);
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
@@ -28,13 +33,16 @@ public record LoginInterceptor(RequiredLogin login) implements ServerInterceptor
         return pending;
     }
 
-    /** Remembers the events of a call until its service gets it. No message arrives before the service asks for one. Owned by the call's event loop. */
+    /**
+     * Queues the events of a call until its service has started. That start runs outside of gRPC's serializing executor, so a message that the service asks
+     * for may arrive at once, and has to wait too. Owned by the call's event loop.
+     */
     private static final class PendingCall<Q, A> extends ServerCall.Listener<Q> {
         private final ServerCall<Q, A> call;
         private final Metadata headers;
         private final ServerCallHandler<Q, A> service;
+        private final Queue<Consumer<ServerCall.Listener<Q>>> queued = new ArrayDeque<>();
         private Optional<ServerCall.Listener<Q>> served = Optional.empty();
-        private boolean halfClosed;
         private boolean ended;
 
         PendingCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> service) {
@@ -49,15 +57,15 @@ public record LoginInterceptor(RequiredLogin login) implements ServerInterceptor
             }
             try {
                 ServerCall.Listener<Q> listener = service.startCall(call, headers);
-                served = Optional.of(listener);
-                if (call.isReady()) {
-                    listener.onReady();
-                }
-                if (halfClosed) {
-                    listener.onHalfClose();
+                try {
+                    while (!queued.isEmpty()) {
+                        queued.remove().accept(listener);
+                    }
+                } finally {
+                    served = Optional.of(listener);
                 }
             } catch (RuntimeException | Error failure) {
-                BundleFaults.report(failure);
+                LOG.error("a gRPC service has failed{}", BundleFaults.report(failure), failure);
                 call.close(Status.UNKNOWN.withDescription("the service has failed; the member's log names its bundle"), new Metadata());
             }
         }
@@ -68,32 +76,35 @@ public record LoginInterceptor(RequiredLogin login) implements ServerInterceptor
             }
         }
 
+        private void pass(Consumer<ServerCall.Listener<Q>> event) {
+            served.ifPresentOrElse(event, () -> queued.add(event));
+        }
+
         @Override
         public void onMessage(Q message) {
-            served.orElseThrow().onMessage(message);
+            pass(listener -> listener.onMessage(message));
         }
 
         @Override
         public void onHalfClose() {
-            halfClosed = true;
-            served.ifPresent(ServerCall.Listener::onHalfClose);
+            pass(ServerCall.Listener::onHalfClose);
         }
 
         @Override
         public void onReady() {
-            served.ifPresent(ServerCall.Listener::onReady);
+            pass(ServerCall.Listener::onReady);
         }
 
         @Override
         public void onCancel() {
             ended = true;
-            served.ifPresent(ServerCall.Listener::onCancel);
+            pass(ServerCall.Listener::onCancel);
         }
 
         @Override
         public void onComplete() {
             ended = true;
-            served.ifPresent(ServerCall.Listener::onComplete);
+            pass(ServerCall.Listener::onComplete);
         }
     }
 }
