@@ -8,10 +8,12 @@ import io.tenon.api.status.StatusBoard;
 import io.tenon.api.status.StorageStatus;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.spi.storage.EngineSize;
+import io.tenon.wire.etcdserverpb.AlarmMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Reads the node's status from what its owners publish. Thread-safe. */
 final class StatusService implements StatusBoard {
@@ -66,7 +68,10 @@ final class StatusService implements StatusBoard {
 
     @Override
     public List<String> warnings() {
-        return parts().filter(parts -> !parts.applyLoop().awaitsHeap()).flatMap(parts -> parts.stateMemory().warning()).stream().toList();
+        Stream<String> alarms = parts().stream().flatMap(parts -> parts.machines().alarms().alarms().stream()).map(AlarmMember::getAlarm).distinct()
+                .map(type -> "the alarm " + type + " is raised, and refuses requests; after the repair, end it with etcdctl alarm disarm");
+        return Stream.concat(alarms, parts().filter(parts -> !parts.applyLoop().awaitsHeap()).flatMap(parts -> parts.stateMemory().warning()).stream())
+                .toList();
     }
 
     private NodeStatus.Running running(NodeState.Running now) {
