@@ -31,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -178,6 +179,16 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
         awaitTurn(progress);
         try {
             lineage(progress).replay(firstRevision, lastRevision, rows);
+        } finally {
+            recoveries.release();
+        }
+    }
+
+    @Override
+    public Search search(Predicate<ByteString> keys, Predicate<KeyValue> versions, Consumer<String> progress) throws IOException {
+        awaitTurn(progress);
+        try {
+            return lineage(progress).searchVersions(keys, versions);
         } finally {
             recoveries.release();
         }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.RefusedException;
 import io.tenon.api.history.DeletedGroup.Request;
-import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyHistory.DeletedKey;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -64,6 +64,8 @@ final class DeletionRecorder implements Closeable {
     private final SingleDeletions singles = new SingleDeletions();
     /** The numbers of the groups whose values the last call of {@link #forget} did not find. */
     private Set<Long> withoutSource = Set.of();
+    /** The numbers of the lines whose purge is incomplete. */
+    private final Set<Long> pinned = ConcurrentHashMap.newKeySet();
     private volatile List<Group> groups;
 
     /**
@@ -124,10 +126,13 @@ final class DeletionRecorder implements Closeable {
         long known = recordedRevision;
         boolean late = news.timing() == HistoryKeeper.Timing.UNKNOWN;
         singles.add(news);
+        skipCompactionsBeforeJoining();
         if (news.completeAfter() > known || late) {
             times.pause(); // revisions were missed or come late, for example by a snapshot
         }
         long from = Math.max(known + 1, history.deletedFrom());
+        // Late revisions leave no time, so after a restart only the bin may know that they were recorded.
+        noteUnseen(Math.max(known, bin.completeRevision()) + 1, Math.min(news.completeAfter(), from - 1), seconds);
         if (from <= news.completeAfter()) {
             missed.add(new MissedRevisions.Span(from, news.completeAfter(), seconds));
         }
@@ -144,6 +149,28 @@ final class DeletionRecorder implements Closeable {
             times.add(seconds, news.completeAfter()); // ends a pause, so that the later revisions have a time
             times.add(seconds, news.revision());
         }
+    }
+
+    /**
+     * A new member may get the whole log, with values that the others have purged. So it saves nothing of the compactions that it has applied when it first
+     * catches up, which is when the first revision gets a time.
+     */
+    private void skipCompactionsBeforeJoining() {
+        if (times.lastRevision() == 0) {
+            savedRevision = Math.max(savedRevision, history.compactRevision());
+        }
+    }
+
+    /** A compaction has removed the rows of these revisions, both included, before their deletions were recorded. */
+    private void noteUnseen(long fromRevision, long toRevision, long seconds) throws IOException {
+        if (fromRevision <= toRevision) {
+            missed.addUnseen(new MissedRevisions.Span(fromRevision, toRevision, seconds));
+        }
+    }
+
+    /** Callable from any thread. */
+    List<MissedRevisions.Span> unseen() {
+        return missed.unseen();
     }
 
     private void addToGroup(long seconds, Deletion deletion, Request request) throws IOException {
@@ -188,8 +215,10 @@ final class DeletionRecorder implements Closeable {
         long startNanos = System.nanoTime();
         Gap now = gap.orElseGet(() -> new Gap(missed.first(), leases.get()));
         gap = Optional.of(now);
-        if (now.place.revision() < history.deletedFrom()) {
-            now.place = Place.of(history.deletedFrom());
+        long readable = history.deletedFrom();
+        if (now.place.revision() < readable) {
+            noteUnseen(now.place.revision(), Math.min(now.toRevision, readable - 1), now.seconds);
+            now.place = Place.of(readable);
         }
         Optional<Place> next = now.place.revision() > now.toRevision ? Optional.empty() : now.read(history.deleted(now.place, now.toRevision));
         if (next.isPresent()) {
@@ -210,6 +239,7 @@ final class DeletionRecorder implements Closeable {
         while (hasGap() && missed.first().from() <= revision) {
             readGap();
         }
+        skipCompactionsBeforeJoining();
         // The compaction before may not have removed its rows yet.
         long from = Math.max(history.deletedFrom(), savedRevision + 1);
         List<Group> due = groups.stream().filter(group -> group.overlaps(from, revision)).toList();
@@ -317,11 +347,12 @@ final class DeletionRecorder implements Closeable {
      * Removes deleted keys from the bin and the records, or plans that. Values go first: after a crash the record is still there, so the purge of a deletion
      * can be repeated by its number.
      */
-    KeyPurge purge(PurgeRequest request) throws IOException {
+    KeyPurge purge(PurgeTarget target, Mode mode) throws IOException {
         long saved = Math.max(savedRevision, Math.min(history.deletedFrom() - 1, history.revision()));
-        KeyPurge purge = new KeyPurge(request.target(), groups, index(), saved);
+        List<Group> changeable = target instanceof PurgeTarget.Line ? groups.stream().filter(this::isRemovable).toList() : groups;
+        KeyPurge purge = new KeyPurge(target, changeable, index(), saved);
         purge.plan(bin, earlier);
-        if (request.mode() == Mode.WRITE) {
+        if (mode == Mode.WRITE) {
             savedRevision = saved;
             changes().bin().purge(purge::purgesEarlier, saved);
             earlier.bin().purge(purge::purgesEarlier, saved);
@@ -333,6 +364,20 @@ final class DeletionRecorder implements Closeable {
         return purge;
     }
 
+    /** Keeps a line until {@link #unpin} or a restart, even without its values, unless its keys are purged by name. Callable from any thread. */
+    void pin(long number) {
+        pinned.add(number);
+    }
+
+    /** Callable from any thread. */
+    void unpin(long number) {
+        pinned.remove(number);
+    }
+
+    private boolean isRemovable(Group group) {
+        return !pinned.contains(group.number());
+    }
+
     /**
      * Removes the deletions whose values no source has, neither now nor at the call before: a snapshot that was being written is listed only later. Their names
      * have left the disk on return.
@@ -342,7 +387,7 @@ final class DeletionRecorder implements Closeable {
     void forget(Predicate<Group> isElsewhere) throws IOException {
         long readable = history.deletedFrom();
         List<Group> lost = groups.stream().filter(group -> group.lastRevision() < readable && !bin.has(group.firstRevision(), group.lastRevision()))
-                .filter(isElsewhere.negate()).toList();
+                .filter(isElsewhere.negate()).filter(this::isRemovable).toList();
         List<Group> gone = lost.stream().filter(group -> withoutSource.contains(group.number())).toList();
         withoutSource = lost.stream().map(Group::number).collect(Collectors.toSet());
         if (!gone.isEmpty()) {

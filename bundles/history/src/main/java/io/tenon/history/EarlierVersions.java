@@ -177,7 +177,8 @@ final class EarlierVersions {
             try (RecycleBin.Writer writer = bin.new Writer()) {
                 long sub = 0;
                 for (Replaced one : found) {
-                    Optional<ByteString> version = interpretation.history().retainedBefore(one.key, one.revision);
+                    Optional<ByteString> version = interpretation.history().retainedBefore(one.key, one.revision)
+                            .filter(kv -> !interpretation.isWithheld(NodeRequests.parse(kv), one.revision));
                     if (version.isPresent()) {
                         writer.add(new DeletedKey(new Place(one.revision, sub++), version.get()));
                     }

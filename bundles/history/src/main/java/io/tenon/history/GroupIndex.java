@@ -52,10 +52,15 @@ final class GroupIndex {
 
     /** Whether the deletion of this key in this revision belongs to a group. */
     boolean contains(Group group, long revision, ByteString key) {
+        return mayContain(group, revision) && (group.cause().isPresent() || group.hasKey(key));
+    }
+
+    /** As {@link #contains}, for any key. */
+    boolean mayContain(Group group, long revision) {
         if (group.cause().isPresent()) {
             return group.cause().get().revisions().contains(revision);
         }
-        return group.overlaps(revision, revision) && (!group.isOfSingleKeys()
-                || !ofSeveral.containsKey(revision) && group.hasKey(key) && maybeSingle.test(revision) && ofAction(revision).isEmpty());
+        return group.overlaps(revision, revision)
+                && (!group.isOfSingleKeys() || !ofSeveral.containsKey(revision) && maybeSingle.test(revision) && ofAction(revision).isEmpty());
     }
 }

@@ -139,6 +139,21 @@ record Interpretation(Supplier<Optional<KeyInterpreter>> current, KeyHistory his
         }
     }
 
+    /**
+     * Whether the bins must not keep the value of a replaced version. That includes a change of its metadata alone, because a rotation may follow. The writes
+     * of a deletion are excepted, because a deleted secret can be restored. True also if the interpreter has just stopped.
+     */
+    boolean isWithheld(KeyValue version, long replacedRevision) {
+        return of(version.getKey()).map(interpreter -> interpreter.isPlainSecret(version) && before(replacedRevision + 1).get(version.getKey())
+                .filter(next -> interpreter.phase(next) == KeyInterpreter.Phase.BEING_DELETED).isEmpty()).orElse(true);
+    }
+
+    /** Visits the keys, without values, that existed at one revision and were overwritten since another. Only the index is searched for them. */
+    void updated(KeyInterpreter.KeyRange range, long fromRevision, long atRevision, Consumer<KeyValue> visitor) {
+        read(RangeRequest.newBuilder().setKey(range.from()).setRangeEnd(range.to()).setRevision(atRevision).setMinModRevision(Math.max(1, fromRevision))
+                .setKeysOnly(true), changed -> Optional.of(changed).filter(kv -> kv.getVersion() > 1).ifPresent(visitor));
+    }
+
     KeyReader now() {
         return before(Long.MAX_VALUE);
     }

@@ -1,14 +1,11 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
-import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.history.PurgeResult;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyHistory.DeletedKey;
 import io.tenon.api.kv.KeyHistory.Place;
-import io.tenon.api.kv.KeyPrefix;
 import io.tenon.history.DeletedGroups.Group;
-import io.tenon.spi.history.KeyInterpreter.KeyRange;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,18 +17,15 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 
 /** Finds the saved values and the records that a purge removes. Used once, by one thread at a time; blocks on the disk. */
 final class KeyPurge {
     private static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
 
-    private final PurgeRequest.Target target;
+    private final PurgeTarget target;
     private final List<Group> groups;
     private final GroupIndex index;
-    /** Tells from the revision of a deletion and its key whether the key is purged. */
-    private final BiPredicate<Long, ByteString> purges;
     /** The values of later deletions are only in the keyspace's history. */
     private final long savedRevision;
     /** By the number of the group. */
@@ -64,38 +58,30 @@ final class KeyPurge {
         }
     }
 
-    /** @throws io.tenon.api.RefusedException the target is a deletion that is not recorded */
-    KeyPurge(PurgeRequest.Target target, List<Group> groups, GroupIndex index, long savedRevision) {
+    /** @param groups the records that may be changed */
+    KeyPurge(PurgeTarget target, List<Group> groups, GroupIndex index, long savedRevision) {
         this.target = target;
         this.groups = groups;
         this.index = index;
         this.savedRevision = savedRevision;
-        purges = switch (target) {
-            case PurgeRequest.Key one -> (_, key) -> key.equals(one.key());
-            case PurgeRequest.Prefix all -> (_, key) -> key.startsWith(all.prefix());
-            case PurgeRequest.Group asked -> {
-                Group group = DeletedGroups.numbered(groups, asked.number());
-                yield (revision, key) -> index.contains(group, revision, key);
-            }
-        };
     }
 
     boolean purges(DeletedKey deleted) {
-        return purges.test(deleted.place().revision(), DeletionRecorder.keyValue(deleted).getKey());
+        return target.hasDeletion(deleted.place().revision(), DeletionRecorder.keyValue(deleted).getKey());
     }
 
     /** As {@link #purges}, for a version from before a deletion or a change. Valid after {@link #plan}. */
     boolean purgesEarlier(DeletedKey version) {
-        return purgesEarlier(DeletionRecorder.keyValue(version));
+        return purgesEarlier(SpecChanges.version(DeletionRecorder.keyValue(version)));
     }
 
     private boolean purgesEarlier(KeyValue version) {
-        return target instanceof PurgeRequest.Group ? purgedLives.contains(Life.of(version)) : purges.test(0L, version.getKey());
+        return target instanceof PurgeTarget.Line ? purgedLives.contains(Life.of(version)) : target.mayHave(version.getKey());
     }
 
     /** Reads the bins, and decides what becomes of each group. Changes nothing. */
     void plan(RecycleBin bin, EarlierVersions earlier) throws IOException {
-        if (target instanceof PurgeRequest.Group) {
+        if (target instanceof PurgeTarget.Line) {
             earlier.inBothBins((version, _) -> withEarlier.add(Life.of(version)));
         }
         try (RecycleBin.Values saved = bin.read(Place.of(0), Long.MAX_VALUE)) {
@@ -109,7 +95,7 @@ final class KeyPurge {
         });
         for (Group group : groups) {
             Tally tally = tallies.getOrDefault(group.number(), new Tally());
-            if (tally.purged == 0 && (group.firstRevision() > savedRevision || !names(group))) {
+            if (tally.purged == 0 && (group.firstRevision() > savedRevision || !target.isNamedBy(group))) {
                 continue;
             }
             if (tally.first.isEmpty() && group.lastRevision() <= savedRevision) {
@@ -125,7 +111,7 @@ final class KeyPurge {
         KeyValue kv = DeletionRecorder.keyValue(deleted);
         ByteString key = kv.getKey();
         Optional<Tally> tally = index.find(revision, key).map(group -> tallies.computeIfAbsent(group.number(), _ -> new Tally()));
-        if (purges.test(revision, key)) {
+        if (target.hasDeletion(revision, key)) {
             values++;
             bytes += deleted.kv().size();
             tally.ifPresent(ofGroup -> ofGroup.purged++);
@@ -136,47 +122,27 @@ final class KeyPurge {
         }
     }
 
-    /** Whether the record itself has a purged name. Its values may be gone: by their age, or by a purge that a crash has interrupted. */
-    private boolean names(Group group) {
-        return switch (target) {
-            case PurgeRequest.Key one -> List.of(group.first(), group.last()).contains(DeletedGroups.cut(one.key()))
-                    || group.cause().filter(cause -> cause.title().endsWith(" " + name(one.key()))).isPresent()
-                    || group.titleKey().filter(one.key()::equals).isPresent();
-            case PurgeRequest.Prefix all ->
-                    group.first().startsWith(DeletedGroups.cut(all.prefix())) || group.last().startsWith(DeletedGroups.cut(all.prefix()))
-                    || group.titleKey().filter(key -> key.startsWith(all.prefix())).isPresent();
-            case PurgeRequest.Group asked -> group.number() == asked.number();
-        };
-    }
-
-    /** What follows the last slash. The title of a group may name an owner that is none of its keys. */
-    private static String name(ByteString key) {
-        String text = key.toStringUtf8();
-        return text.substring(text.lastIndexOf('/') + 1);
-    }
-
     /** Removes the planned groups and keys from the records. */
     void change(DeletedGroups records) {
         records.removeAll(removedGroups);
         smallerGroups.forEach(records::replace);
     }
 
-    /** Adds the values that no compaction has saved yet, for which it reads the keyspace's history. */
-    PurgeResult result(KeyHistory history, RecorderThread.Opened open) throws IOException {
+    /** Adds the values that no compaction has removed yet, for which it reads the keyspace's history. */
+    PurgeResult result(RecorderThread.Opened open) throws IOException {
+        Interpretation interpretation = open.recorder().earlier().interpretation();
+        KeyHistory history = interpretation.history();
+        long revision = history.revision();
         LongSummaryStatistics notCompacted = new LongSummaryStatistics();
-        try (DeletedValues later = new DeletedValues(history, open.bin(), savedRevision + 1, history.revision())) {
+        try (DeletedValues later = new DeletedValues(history, open.bin(), savedRevision + 1, revision)) {
             later.forEachRemaining(deleted -> {
                 if (purges(deleted)) {
                     notCompacted.accept(deleted.place().revision());
                 }
             });
         }
-        Optional<KeyRange> existing = switch (target) {
-            case PurgeRequest.Key one -> Optional.of(new KeyRange(one.key(), one.key().concat(KeyPrefix.UNBOUNDED)));
-            case PurgeRequest.Prefix all -> Optional.of(new KeyRange(KeyPrefix.first(all.prefix()), KeyPrefix.end(all.prefix())));
-            case PurgeRequest.Group _ -> Optional.empty();
-        };
-        existing.ifPresent(keys -> open.recorder().changes().unsaved(keys, savedRevision + 1, notCompacted));
-        return new PurgeResult(values, bytes, (long) removedGroups.size() + smallerGroups.size(), notCompacted.getCount(), Math.max(0, notCompacted.getMax()));
+        target.overwritten().ifPresent(keys -> interpretation.updated(keys, savedRevision + 1, revision, kv -> notCompacted.accept(kv.getModRevision())));
+        return new PurgeResult(values, bytes, (long) removedGroups.size() + smallerGroups.size(), notCompacted.getCount(), Math.max(0, notCompacted.getMax()),
+                List.of());
     }
 }

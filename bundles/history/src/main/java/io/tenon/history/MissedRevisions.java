@@ -7,15 +7,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Revisions whose deletions are still to be read from the rows. They are kept in a file, so that a crash does not lose them. Owned by the recorder's thread. */
+/**
+ * Revisions whose deletions are still to be read from the rows, and those whose rows a compaction had removed before that. Both are kept in files, so that a
+ * crash does not lose them. Owned by the recorder's thread; any thread reads {@link #unseen}.
+ */
 final class MissedRevisions {
     /** Further spans extend the last one; the deletions between them are then recorded twice. */
     private static final int MOST_SPANS = 1_000;
 
     private final Path path;
-    private final Deque<Span> spans = new ArrayDeque<>();
+    private final Deque<Span> spans;
+    private final Path unseenPath;
+    private volatile List<Span> unseen;
 
     /**
      * The revisions from one to another, both included.
@@ -27,6 +34,13 @@ final class MissedRevisions {
 
     MissedRevisions(Path folder) throws IOException {
         path = folder.resolve("missed");
+        spans = read(path);
+        unseenPath = folder.resolve("unseen");
+        unseen = List.copyOf(read(unseenPath));
+    }
+
+    private static Deque<Span> read(Path path) throws IOException {
+        Deque<Span> spans = new ArrayDeque<>();
         if (Files.exists(path)) {
             try (RecordFile.Reader reader = new RecordFile.Reader(path)) {
                 for (Optional<byte[]> record = reader.next(); record.isPresent(); record = reader.next()) {
@@ -35,15 +49,29 @@ final class MissedRevisions {
                 }
             }
         }
+        return spans;
     }
 
     boolean isEmpty() {
         return spans.isEmpty();
     }
 
-    /** 0 if there is none. */
+    /** Of both kinds; 0 if there is none. */
     long lastRevision() {
-        return spans.isEmpty() ? 0 : spans.getLast().to;
+        return Stream.concat(spans.stream(), unseen.stream()).mapToLong(Span::to).max().orElse(0);
+    }
+
+    /** The revisions whose deletions this member can never list, in the order in which it has noticed them. */
+    List<Span> unseen() {
+        return unseen;
+    }
+
+    /** The span is durable on return. */
+    void addUnseen(Span span) throws IOException {
+        Deque<Span> all = new ArrayDeque<>(unseen);
+        append(all, span);
+        unseen = List.copyOf(all);
+        write(unseenPath, all);
     }
 
     Span first() {
@@ -51,8 +79,12 @@ final class MissedRevisions {
     }
 
     void add(Span span) throws IOException {
+        append(spans, span);
+        write(path, spans);
+    }
+
+    private static void append(Deque<Span> spans, Span span) {
         spans.add(spans.size() < MOST_SPANS ? span : new Span(spans.removeLast().from, span.to, span.seconds));
-        write();
     }
 
     /** The deletions of the first span are recorded up to this revision, without it. */
@@ -61,16 +93,16 @@ final class MissedRevisions {
         if (revision <= first.to) {
             spans.addFirst(new Span(revision, first.to, first.seconds));
         }
-        write();
+        write(path, spans);
     }
 
     /** The spans are durable on return. The file may come back after its removal, and its deletions are then recorded twice. */
-    private void write() throws IOException {
+    private static void write(Path path, Deque<Span> spans) throws IOException {
         if (spans.isEmpty()) {
             Files.deleteIfExists(path);
             return;
         }
-        Path unfinished = path.resolveSibling("missed.tmp");
+        Path unfinished = path.resolveSibling(path.getFileName() + ".tmp");
         try (RecordFile file = RecordFile.create(unfinished)) {
             for (Span span : spans) {
                 file.add(ByteBuffer.allocate(3 * Long.BYTES).putLong(span.from).putLong(span.to).putLong(span.seconds).array());

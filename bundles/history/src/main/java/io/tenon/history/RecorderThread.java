@@ -1,10 +1,9 @@
 package io.tenon.history;
 
 import io.tenon.api.Refusal;
-import io.tenon.api.RefusedException;
 import io.tenon.api.StatusCode;
 import io.tenon.api.config.NodeConfig;
-import io.tenon.api.history.PurgeRequest;
+import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.News;
@@ -229,11 +228,11 @@ final class RecorderThread {
     }
 
     /** Purges after the work that waits, and blocks until that is done. */
-    KeyPurge purge(PurgeRequest request) throws IOException, InterruptedException {
+    KeyPurge purge(PurgeTarget target, Mode mode) throws IOException, InterruptedException {
         CompletableFuture<KeyPurge> purged = new CompletableFuture<>();
         boolean taken = add(open -> {
             try {
-                purged.complete(open.recorder.purge(request));
+                purged.complete(open.recorder.purge(target, mode));
             } catch (IOException | RuntimeException failure) {
                 purged.completeExceptionally(failure);
             }
@@ -244,9 +243,6 @@ final class RecorderThread {
         try {
             return purged.get();
         } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof RefusedException refused) {
-                throw refused;
-            }
             throw new IOException(failed.getCause().toString(), failed);
         }
     }

@@ -2,6 +2,7 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
+import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.StatusCode;
 import io.tenon.api.auth.Gate;
@@ -30,15 +31,24 @@ import io.tenon.api.loop.LoopHost;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
+import io.tenon.api.swap.EngineSwaps;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.KeyInterpreter;
+import io.tenon.spi.transport.LocalMember;
+import io.tenon.spi.transport.PeerAnswer;
+import io.tenon.spi.transport.PeerBook;
+import io.tenon.spi.transport.PeerCalls;
+import io.tenon.spi.transport.PeerEndpoint;
+import io.tenon.spi.transport.PeerLinks;
+import io.tenon.spi.transport.PeerRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,14 +72,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Restores keys for the shell and others, and connects the parts of this bundle. Thread-safe. */
-@Component(service = {KeyRecovery.class, HistoryKeeper.class, MetricSource.class}, immediate = true)
-public final class RecoveryService implements KeyRecovery, HistoryKeeper, MetricSource {
+@Component(service = {KeyRecovery.class, HistoryKeeper.class, MetricSource.class, PeerEndpoint.class}, immediate = true)
+public final class RecoveryService implements KeyRecovery, HistoryKeeper, MetricSource, PeerEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryService.class);
     private static final Duration DELETED_LISTING_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration RESTORE_LISTING_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration RECORDING_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RECORDING_BEFORE_WRITE_TIMEOUT = Duration.ofSeconds(60);
+    /** The default age of the recycle bin, which the other members may have. */
+    private static final Duration MIN_GAP_AGE = Duration.ofDays(1);
     private static final String STILL_RECORDING = "this member has not recorded all deletions yet";
 
     private final RetryingHistory history;
@@ -78,7 +90,10 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     private final NodeRequests node;
     private final ClientCalls calls;
     private final RecorderThread recorder;
+    private final ClusterPurge purge;
+    private final PurgeEndpoint purgeEndpoint;
     private final Path folder;
+    private final Duration gapAge;
     private final ReentrantLock objectsTurn = new ReentrantLock();
     private final List<KeyInterpreter> interpreters = new CopyOnWriteArrayList<>();
     private final List<HistoryArchive> archives = new CopyOnWriteArrayList<>();
@@ -92,15 +107,21 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     public RecoveryService(@Reference(target = Slot.TARGET) KeyHistory keyspace, @Reference(target = Slot.TARGET) KeyValues keys,
                            @Reference(target = Slot.TARGET) Leases leases, @Reference(target = Slot.TARGET) Proposals proposals,
                            @Reference(target = Slot.TARGET) Gate gate, @Reference(target = Slot.TARGET) LoopHost host, @Reference NodeConfig config,
-                           @Reference Contracts contracts, @Reference(target = Slot.TARGET) ClientCalls calls) {
+                           @Reference Contracts contracts, @Reference(target = Slot.TARGET) ClientCalls calls, @Reference LocalMember self,
+                           @Reference(target = Slot.TARGET) PeerBook book, @Reference(target = Slot.TARGET) PeerCalls peerCalls,
+                           @Reference(target = Slot.TARGET) PeerLinks links, @Reference(target = Slot.TARGET) EngineSwaps swaps) {
         this.calls = calls;
         history = new RetryingHistory(keyspace);
         authors = contracts.slot(ChangeAuthors.class);
         groupAuthors = new GroupAuthors(authors, history);
         node = new NodeRequests(new NodeRequests.Services(keys, leases, proposals, gate), config);
         folder = RecorderThread.folder(config);
+        gapAge = Collections.max(List.of(MIN_GAP_AGE, config.duration("tenon-recycle-bin-age")));
         Interpretation interpretation = new Interpretation(this::interpreter, history, node::read);
         recorder = new RecorderThread(host, () -> RecorderThread.open(interpretation, node, config));
+        purge = new ClusterPurge(new ClusterPurge.Member(config.name(), folder.toAbsolutePath().getParent(), this::awaitDeletions,
+                this::archive, this::snapshotsForRestore, swaps::previous), recorder, new PeerPurges(self, book, peerCalls, links));
+        purgeEndpoint = new PurgeEndpoint(self, purge::runForPeer);
         timer.scheduleWithFixedDelay(this::expire, 1, 1, TimeUnit.MINUTES);
     }
 
@@ -154,6 +175,7 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     @Deactivate
     void deactivate() throws InterruptedException {
         timer.shutdownNow();
+        purgeEndpoint.close();
         history.stopRetrying();
         recorder.close();
     }
@@ -229,6 +251,14 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
                         Optional.ofNullable(bursts.get(group.number())))).toList();
     }
 
+    @Override
+    public List<Gap> gaps() {
+        Instant oldest = Instant.now().minus(gapAge);
+        Optional<HistoryArchive> archive = archive();
+        return recorder.await().recorder().unseen().stream().filter(span -> Instant.ofEpochSecond(span.seconds()).isAfter(oldest)
+                || archive.filter(backup -> backup.covers(span.to() - 1, span.to())).isPresent()).map(span -> new Gap(span.from(), span.to())).toList();
+    }
+
     private static Map<Long, DeletedGroup.Burst> bursts(List<Group> groups, RecorderThread.Opened open) {
         if (groups.stream().allMatch(group -> group.cause().isEmpty())) {
             return Map.of();
@@ -281,18 +311,23 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     }
 
     @Override
-    public PurgeResult purge(PurgeRequest request) throws InterruptedException {
-        RecorderThread.Opened open = recorder.await();
-        try {
-            PurgeResult result = recorder.purge(request).result(history, open);
-            if (request.mode() == Mode.WRITE) {
-                // Without the key, whose name may be the secret.
-                LOG.info("purged deleted keys values={} records={} not-compacted={}", result.values(), result.records(), result.notCompacted());
-            }
-            return result;
-        } catch (IOException | UncheckedIOException failure) {
-            throw refusal(StatusCode.UNAVAILABLE, "the purge is incomplete, and the same command continues it: " + failure.getMessage());
-        }
+    public PurgeResult purge(PurgeRequest request, Consumer<String> progress) throws InterruptedException {
+        return purge.run(request, progress);
+    }
+
+    @Override
+    public List<String> paths() {
+        return purgeEndpoint.paths();
+    }
+
+    @Override
+    public int mostBodyBytes() {
+        return purgeEndpoint.mostBodyBytes();
+    }
+
+    @Override
+    public void handle(PeerRequest request, Reply<PeerAnswer> reply) {
+        purgeEndpoint.handle(request, reply);
     }
 
     @Override

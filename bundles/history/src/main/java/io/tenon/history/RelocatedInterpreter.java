@@ -190,6 +190,11 @@ record RelocatedInterpreter(KeyInterpreter original, ByteString prefix) implemen
     }
 
     @Override
+    public boolean isPlainSecret(KeyValue stored) {
+        return original.isPlainSecret(in(stored));
+    }
+
+    @Override
     public boolean needsOwnRevision(KeyValue stored) {
         return original.needsOwnRevision(stored);
     }

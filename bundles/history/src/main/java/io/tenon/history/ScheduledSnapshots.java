@@ -94,7 +94,7 @@ final class ScheduledSnapshots {
                 }
                 boolean isOwn = recorded.lastRecorded(snapshot.time()).isPresent() && revisions.last <= currentRevision
                         && revisions.last >= recorded.lastRecorded(snapshot.time().minusSeconds(1)).orElse(0);
-                found.add(new Saved(snapshot.file(), snapshot.time(), revisions.first, revisions.last, isOwn));
+                found.add(new Saved(snapshot.file().toAbsolutePath(), snapshot.time(), revisions.first, revisions.last, isOwn));
             } catch (IOException unreadable) {
                 failures.add("the snapshot " + snapshot.file() + " cannot be read: " + unreadable.getMessage());
             }

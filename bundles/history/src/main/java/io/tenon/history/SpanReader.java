@@ -41,6 +41,8 @@ final class SpanReader {
     /** The history has the state of this revision, and all later ones. */
     private final long compacted;
     private final Set<String> unknown = new LinkedHashSet<>();
+    /** The keys of which the bin has withheld a version that the span needs. */
+    private final Set<ByteString> withheld = new HashSet<>();
     private List<CompleteRevisions.Span> changeGaps = List.of();
     /** Whether an object was written between the start of the span and the compaction. */
     private boolean hasWrittenObjects;
@@ -84,7 +86,8 @@ final class SpanReader {
     /** Whether a version may have other content than the key had at the start or the end of these revisions, which end with the span. */
     boolean isUncertain(KeyTrace trace, Revisions part) {
         boolean isObject = trace.newest(span).flatMap(newest -> filter.objectKind(newest.read())).isPresent();
-        return isUncertain(trace, part.first() - 1, isObject) || trace.finalDeletion(span) == 0 && isUncertain(trace, span.last(), isObject);
+        return withheld.contains(trace.key()) || isUncertain(trace, part.first() - 1, isObject)
+                || trace.finalDeletion(span) == 0 && isUncertain(trace, span.last(), isObject);
     }
 
     /** The bin skips versions of objects that differ only in their status, and has no replaced values of other keys. */
@@ -106,10 +109,14 @@ final class SpanReader {
             reportGaps("deletions that began in the span", records.bin().gaps(span.last() + 1, Math.min(compacted, late.lastRevision)));
         }
         traces.addUnmarked(records.recorder().earlier(), filter::phase);
-        if (compactedPart().isPresent() && unknown.isEmpty()
-                && traces.all().stream().anyMatch(trace -> isUncertain(trace, span) && filter.matches(trace, span))) {
+        if (compactedPart().isPresent() && unknown.isEmpty() && traces.all().stream()
+                .anyMatch(trace -> !withheld.contains(trace.key()) && isUncertain(trace, span) && filter.matches(trace, span))) {
             unknown.add("the member has no overwritten values of plain keys up to its compaction at revision " + compacted
                     + ", so it cannot tell what the span has done to the keys that the conflicts name");
+        }
+        if (withheld.stream().anyMatch(key -> filter.matches(traces.trace(key), span))) {
+            unknown.add("the recycle bin keeps no replaced values of unencrypted Secrets, and the history was compacted at revision " + compacted
+                    + ", so the Secrets that the conflicts name are not set back");
         }
     }
 
@@ -196,6 +203,10 @@ final class SpanReader {
                 if (filter.mayMatch(version.getKey())) {
                     traces.add(version, revision);
                 }
+            }, (version, _) -> {
+                if (filter.mayMatch(version.getKey()) && version.getCreateRevision() < span.first()) {
+                    withheld.add(traces.trace(version.getKey()).key());
+                }
             });
         }
         findUnsavedWrites();
@@ -206,7 +217,8 @@ final class SpanReader {
                 noteUnsavedWrite(version);
                 next.accept(version, revision);
             });
-            records.recorder().changes().inBin(span.last() + 1, compacted, next);
+            records.recorder().changes().inBin(span.last() + 1, compacted, next, (version, _) -> traces.find(version.getKey())
+                    .filter(_ -> version.getCreateRevision() <= span.last()).ifPresent(trace -> withheld.add(trace.key())));
         }
         reportGaps("deletions", records.bin().gaps(part.first(), part.last()));
         if (!filter.isForObjects()) {

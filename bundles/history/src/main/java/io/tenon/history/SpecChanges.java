@@ -12,7 +12,6 @@ import io.tenon.spi.history.KeyInterpreter;
 import io.tenon.spi.history.KeyInterpreter.KeyRange;
 import io.tenon.spi.history.KeyInterpreter.Phase;
 import io.tenon.spi.history.KeyInterpreter.Retention;
-import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,8 +20,6 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -66,33 +63,32 @@ final class SpecChanges {
 
     /** Visits the saved versions that were replaced in these revisions, both included, oldest first. The visitor also gets the replacing revision. */
     void inBin(long fromRevision, long toRevision, ObjLongConsumer<KeyValue> visitor) throws IOException {
+        inBin(fromRevision, toRevision, visitor, (_, _) -> { });
+    }
+
+    /** @param withheld gets the versions that were saved without their values; see {@link Interpretation#isWithheld} */
+    void inBin(long fromRevision, long toRevision, ObjLongConsumer<KeyValue> visitor, ObjLongConsumer<KeyValue> withheld) throws IOException {
         try (RecycleBin.Values values = bin.read(Place.of(fromRevision), toRevision)) {
-            values.forEachRemaining(saved -> visitor.accept(DeletionRecorder.keyValue(saved), saved.place().revision()));
+            values.forEachRemaining(saved -> {
+                KeyValue record = DeletionRecorder.keyValue(saved);
+                (record.getKey().isEmpty() ? withheld : visitor).accept(version(record), saved.place().revision());
+            });
         }
     }
 
-    /** Visits the replacing revision of each version of an existing key that a later compaction would save. */
-    void unsaved(KeyRange keys, long fromRevision, LongConsumer visitor) {
-        if (followed().isEmpty()) {
-            return;
-        }
-        changedKeys(keys, fromRevision, history.revision(),
-                changed -> walk(changed, fromRevision, (_, replacedRevision) -> visitor.accept(replacedRevision)));
+    /** The record of a withheld version has its key in the place of the value. An older release thus never takes it for a version with an empty value. */
+    private static KeyValue withoutValue(KeyValue version) {
+        return version.toBuilder().clearKey().setValue(version.getKey()).build();
+    }
+
+    /** The version in a record of this bin. Its value is empty if it was withheld. */
+    static KeyValue version(KeyValue record) {
+        return record.getKey().isEmpty() ? record.toBuilder().setKey(record.getValue()).clearValue().build() : record;
     }
 
     /** Empty if no changes are kept. */
     private List<KeyRange> followed() {
         return bin.size().limitBytes() == 0 ? List.of() : interpretation.followed();
-    }
-
-    /** Visits the objects that existed at one revision and were updated since another. Only the index is searched for them. */
-    private void changedKeys(KeyRange range, long fromRevision, long atRevision, Consumer<Replaced> visitor) {
-        interpretation.read(RangeRequest.newBuilder().setKey(range.from()).setRangeEnd(range.to()).setRevision(atRevision)
-                .setMinModRevision(Math.max(1, fromRevision)).setKeysOnly(true), changed -> {
-                    if (changed.getVersion() > 1) {
-                        visitor.accept(Replaced.of(changed.getModRevision() + 1, changed.getKey()));
-                    }
-                });
     }
 
     /**
@@ -201,7 +197,7 @@ final class SpecChanges {
                 addDeleted(listedRevision + 1, revision);
                 listedRevision = revision;
                 try {
-                    ranges.forEach(range -> changedKeys(range, fromRevision, revision, this::find));
+                    ranges.forEach(range -> interpretation.updated(range, fromRevision, revision, kv -> find(Replaced.of(kv.getModRevision() + 1, kv.getKey()))));
                     return;
                 } catch (RefusedException refused) {
                     if (!refused.refusal().equals(Refusals.COMPACTED) || attempt == MAX_LISTING_ATTEMPTS) {
@@ -247,7 +243,8 @@ final class SpecChanges {
                 Place place = Place.of(0);
                 for (Replaced one : found) {
                     place = place.revision() == one.revision ? new Place(one.revision, place.sub() + 1) : Place.of(one.revision);
-                    Optional<ByteString> version = history.retainedBefore(one.key, one.revision);
+                    Optional<ByteString> version = history.retainedBefore(one.key, one.revision).map(NodeRequests::parse)
+                            .map(kv -> (interpretation.isWithheld(kv, one.revision) ? withoutValue(kv) : kv).toByteString());
                     if (version.isPresent()) {
                         writer.add(new DeletedKey(place, version.get()));
                     } else {

@@ -363,4 +363,52 @@ class DeletionRecorderTest {
         retrying.stopRetrying();
         assertThrows(EngineClosedException.class, () -> retrying.retainedBefore(version.getKey(), 3));
     }
+
+    @Test
+    void newMemberSavesNothingOfTheLogThatItCatchesUpWith() throws IOException {
+        history.add(3, 0, "/app/purged", 0);
+        history.add(5, 0, "/app/later", 0);
+        RecycleBin bin = bin();
+        try (DeletionRecorder recorder = recorder(bin)) {
+            history.waitingCompaction = 4;
+            recorder.record(new News(1, 4, List.of(deletion(3, 1, "/app/purged", "/app/purged")), Timing.UNKNOWN), 100);
+            recorder.record(new News(4, 5, List.of(deletion(5, 1, "/app/later", "/app/later")), Timing.LIVE), 101);
+            recorder.save(4);
+            history.waitingCompaction = 5;
+            recorder.save(5);
+            history.readable = 6;
+            assertEquals(List.of("5 /app/later"), keys(new DeletedValues(history, bin, 1, 5)));
+        }
+    }
+
+    @Test
+    void revisionsThatASnapshotHasSkippedStayAGap() throws IOException {
+        try (DeletionRecorder recorder = recorder(bin())) {
+            recorder.record(new News(1, 4, List.of(), Timing.LIVE), 100);
+            recorder.readGap();
+            history.readable = 10;
+            recorder.record(new News(20, 20, List.of(), Timing.UNKNOWN), 200);
+            // A second snapshot comes before the rows of the first one were read.
+            history.readable = 15;
+            recorder.readGap();
+        }
+        try (DeletionRecorder recorder = recorder(bin())) {
+            recorder.record(new News(20, 20, List.of(), Timing.UNKNOWN), 300);
+            assertEquals(List.of(new MissedRevisions.Span(5, 9, 200), new MissedRevisions.Span(10, 14, 200)), recorder.unseen());
+        }
+    }
+
+    @Test
+    void restartAfterACompactionOfLateRevisionsIsNoGap() throws IOException {
+        try (DeletionRecorder recorder = recorder(bin())) {
+            recorder.record(new News(1, 4, List.of(), Timing.LIVE), 100);
+            recorder.record(new News(4, 9, List.of(), Timing.UNKNOWN), 200);
+            recorder.save(8);
+            history.readable = 9;
+        }
+        try (DeletionRecorder recorder = recorder(bin())) {
+            recorder.record(new News(9, 9, List.of(), Timing.UNKNOWN), 300);
+            assertEquals(List.of(), recorder.unseen());
+        }
+    }
 }

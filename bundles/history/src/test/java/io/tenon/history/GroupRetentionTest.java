@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.DeletedGroup.Request;
-import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.history.ScheduledSnapshots.Listing;
 import io.tenon.history.ScheduledSnapshots.Saved;
@@ -102,14 +101,14 @@ class GroupRetentionTest {
     @Test
     void purgeRemovesANameWhoseValueIsOnlyInTheBackup() throws IOException {
         assertTrue(stays(backup(1, 50), NO_SNAPSHOTS));
-        member.open.recorder().purge(new PurgeRequest(new PurgeRequest.Key(ByteString.copyFromUtf8("/app/secret-name")), Mode.WRITE));
+        member.open.recorder().purge(new PurgeTarget.OneKey(ByteString.copyFromUtf8("/app/secret-name")), Mode.WRITE);
         assertFalse(isNameOnDisk());
     }
 
     @Test
     void purgeFindsANameThatOnlyATitleHas() throws IOException {
         ByteString owner = ByteString.copyFromUtf8("/registry/jobs/shop/secret-name");
-        for (PurgeRequest.Target target : List.of(new PurgeRequest.Key(owner), new PurgeRequest.Prefix(owner.substring(0, 20)))) {
+        for (PurgeTarget target : List.of(new PurgeTarget.OneKey(owner), new PurgeTarget.AllKeys(owner.substring(0, 20)))) {
             DeletedGroups groups = new DeletedGroups(List.of(), 1);
             long revision = 0;
             for (ByteString key : List.of(owner, ByteString.copyFromUtf8("/registry/configmaps/shop/a"), ByteString.copyFromUtf8("/registry/pods/shop/b"))) {

@@ -38,7 +38,7 @@ class KeyPurgeTest {
     }
 
     private PurgeResult purge(PurgeRequest.Target target, Mode mode) throws IOException {
-        return member.open.recorder().purge(new PurgeRequest(target, mode)).result(member.history, member.open);
+        return member.open.recorder().purge(PurgeTarget.of(target, member.open.recorder()), mode).result(member.open);
     }
 
     private static PurgeRequest.Key key(String key) {
@@ -117,7 +117,7 @@ class KeyPurgeTest {
     void valuesThatAreNotCompactedAreReported() throws IOException {
         long revision = member.delete("hunter2", "/app/token");
         member.delete("plain", "/app/other");
-        assertEquals(new PurgeResult(0, 0, 0, 1, revision), purge(key("/app/token"), Mode.WRITE));
+        assertEquals(new PurgeResult(0, 0, 0, 1, revision, List.of()), purge(key("/app/token"), Mode.WRITE));
     }
 
     @Test

@@ -15,6 +15,8 @@ final class PastDeletions implements KeyHistory {
     /** The puts that no compaction has removed, oldest first. */
     final List<KeyValue> versions = new ArrayList<>();
     long readable;
+    /** A compaction that is applied, and has not removed its rows yet. */
+    long waitingCompaction = -1;
     /** Pages that can be read before a compaction removes everything. */
     int pagesLeft = Integer.MAX_VALUE;
     /** Reads that fail because the engine is away. */
@@ -44,7 +46,7 @@ final class PastDeletions implements KeyHistory {
 
     @Override
     public long compactRevision() {
-        return readable - 1;
+        return Math.max(readable - 1, waitingCompaction);
     }
 
     @Override

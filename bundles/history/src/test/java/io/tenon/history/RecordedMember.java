@@ -36,9 +36,7 @@ final class RecordedMember implements Closeable {
     }
 
     static EarlierVersions withoutInterpreter(KeyHistory history, Path folder) throws IOException {
-        Interpretation none = new Interpretation(Optional::empty, history, (_, _) -> {
-            throw new AssertionError("only an interpreter reads ranges");
-        });
+        Interpretation none = new Interpretation(Optional::empty, history, (_, _) -> { }); // no key exists
         RecycleBin.Limits limits = new RecycleBin.Limits(1 << 20, Duration.ofHours(1));
         return new EarlierVersions(none, RecycleBin.open(folder.resolve("earlier"), limits), RecycleBin.open(folder.resolve("changes"), limits));
     }

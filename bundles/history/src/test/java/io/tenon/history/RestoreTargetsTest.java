@@ -9,8 +9,6 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.history.ChangeAuthors;
-import io.tenon.api.history.DecodedValue;
-import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.history.RestoreCounts;
 import io.tenon.api.history.RestoreItem;
 import io.tenon.api.history.RestoreListener;
@@ -28,8 +26,6 @@ import io.tenon.spi.history.HistoryKeeper.Deletion;
 import io.tenon.spi.history.HistoryKeeper.News;
 import io.tenon.spi.history.HistoryKeeper.Timing;
 import io.tenon.spi.history.KeyInterpreter;
-import io.tenon.spi.history.RestorePlan;
-import io.tenon.spi.history.UndoTask;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
@@ -72,66 +68,16 @@ class RestoreTargetsTest {
     private long toldRevision;
     private RecorderThread.Opened open;
 
-    /** Knows the keys below its prefix, follows no changes, and plans nothing. */
-    private static final class WithoutUndo implements KeyInterpreter {
+    /** As its superclass, but follows the changes, and takes each value for a secret. */
+    private static final class OfSecrets extends WithoutUndo {
         @Override
-        public ByteString prefix() {
-            return bytes("/app/");
+        public List<KeyRange> followed(KeyReader keys) {
+            return List.of(new KeyRange(prefix(), bytes("/app0")));
         }
 
         @Override
-        public Optional<String> kind(KeyValue stored) {
-            return Optional.of("Thing");
-        }
-
-        @Override
-        public Phase phase(KeyValue stored) {
-            return Phase.LIVE;
-        }
-
-        @Override
-        public List<KeyRange> slowlyDeleted(KeyReader keys) {
-            return List.of();
-        }
-
-        @Override
-        public boolean mayBeInDeletion(KeyValue stored, KeyReader keys) {
-            return false;
-        }
-
-        @Override
-        public Optional<Action> action(KeyValue deleted, KeyReader before) {
-            return Optional.of(new Action("shop", "namespace shop", "shop"));
-        }
-
-        @Override
-        public boolean isInNamespace(KeyValue stored, String namespace) {
+        public boolean isPlainSecret(KeyValue stored) {
             return true;
-        }
-
-        @Override
-        public RestorePlan plan(RestorePlan.Task task, KeyReader now) {
-            throw new AssertionError("only spans are undone");
-        }
-
-        @Override
-        public Optional<DecodedValue> decode(ByteString value) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<String> summarize(ByteString value) {
-            return Optional.empty();
-        }
-
-        @Override
-        public RestorePlan planUndo(UndoTask task, KeyReader now) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public List<RestoreItem> differences(UndoTask task, KeyReader now) {
-            return List.of();
         }
     }
 
@@ -255,6 +201,20 @@ class RestoreTargetsTest {
         long bad = put("/app/web", "bad");
         compact();
         assertEquals(List.of("the recycle bin may lack changes of objects in the revisions 3-3"), undo(bad, Handling.INTERPRETED).unknown());
+    }
+
+    @Test
+    void secretThatTheSpanHasReplacedIsAConflict() throws Exception {
+        interpreter = Optional.of(new OfSecrets());
+        put("/app/token", "good");
+        put("/app/later", "good");
+        long bad = put("/app/token", "bad");
+        put("/app/later", "rotated");
+        compact();
+        List<String> unknown = undo(bad, Handling.INTERPRETED).unknown();
+        assertTrue(unknown.size() == 1 && unknown.getFirst().contains("no replaced values of unencrypted Secrets"), unknown::toString);
+        assertEquals(List.of("CONFLICT /app/token"), told.stream().filter(line -> line.contains("/app/")).toList());
+        assertEquals(List.of(), keyspace.revisions);
     }
 
     @Test
@@ -433,7 +393,7 @@ class RestoreTargetsTest {
         compact();
         assertTrue(isOnDisk("/token"));
         assertFalse(isOnDisk("secret"));
-        open.recorder().purge(new PurgeRequest(new PurgeRequest.Key(bytes("/token")), Mode.WRITE));
+        open.recorder().purge(new PurgeTarget.OneKey(bytes("/token")), Mode.WRITE);
         assertFalse(isOnDisk("/token"));
     }
 
@@ -496,7 +456,7 @@ class RestoreTargetsTest {
         put("/token", "secret");
         long purged = delete("/token");
         compact();
-        open.recorder().purge(new PurgeRequest(new PurgeRequest.Key(bytes("/token")), Mode.WRITE));
+        open.recorder().purge(new PurgeTarget.OneKey(bytes("/token")), Mode.WRITE);
         put("/plain", "good");
         long later = delete("/plain");
         compact();

@@ -73,6 +73,11 @@ class SpecChangesTest {
         }
 
         @Override
+        public boolean isPlainSecret(KeyValue stored) {
+            return stored.getKey().startsWith(bytes("/app/tokens/"));
+        }
+
+        @Override
         public List<KeyRange> followed(KeyReader keys) {
             return List.of(new KeyRange(prefix(), bytes("/app0")));
         }
@@ -217,7 +222,7 @@ class SpecChangesTest {
     }
 
     private PurgeResult purge(PurgeRequest.Target target) throws IOException {
-        return open.recorder().purge(new PurgeRequest(target, Mode.WRITE)).result(history, open);
+        return open.recorder().purge(PurgeTarget.of(target, open.recorder()), Mode.WRITE).result(open);
     }
 
     private void changeAndDelete() throws IOException {
@@ -253,6 +258,39 @@ class SpecChangesTest {
     void filesOfFormatThreeAreRead() throws Exception {
         copyGolden("/format-3");
         assertChangedAndDeleted();
+    }
+
+    private void rotateAndDelete() throws IOException {
+        put("/app/tokens/a", "hunter2 new", "hunter3 new");
+        putAndDelete("/app/tokens/b", "hunter4 new", "last new", "last marked");
+        compact();
+    }
+
+    private List<String> withheld() throws IOException {
+        List<String> keys = new ArrayList<>();
+        open.recorder().changes().inBin(0, Long.MAX_VALUE, (_, _) -> { }, (version, replaced) -> keys.add(version.getKey().toStringUtf8() + " " + replaced));
+        return keys;
+    }
+
+    @Test
+    void replacedSecretLeavesOnlyItsName() throws IOException {
+        rotateAndDelete();
+        assertEquals(List.of("last new until 6"), changes());
+        assertEquals(List.of("/app/tokens/a 3", "/app/tokens/b 5"), withheld());
+        for (Path file : files(".*")) {
+            assertFalse(Files.readString(file, StandardCharsets.ISO_8859_1).contains("hunter"), file.toString());
+        }
+        purge(new PurgeRequest.Key(bytes("/app/tokens/a")));
+        assertEquals(List.of("/app/tokens/b 5"), withheld());
+    }
+
+    /** The bin was written in format 4 by {@link #rotateAndDelete}, and a purge of the first key. */
+    @Test
+    void filesOfFormatFourAreRead() throws Exception {
+        copyGolden("/format-4");
+        assertEquals(List.of("last new until 6"), changes());
+        assertEquals(List.of("/app/tokens/b 5"), withheld());
+        assertEquals(List.of(new MissedRevisions.Span(8, 20, 100)), open.recorder().unseen());
     }
 
     @Test
@@ -396,6 +434,8 @@ class SpecChangesTest {
         put("/app/secrets", "a", "b");
         PurgeResult result = purge(new PurgeRequest.Key(bytes("/app/secret")));
         assertEquals(List.of(1L, 3L), List.of(result.notCompacted(), result.compactRevision()));
+        put("/plain", "leaked", "rotated");
+        assertEquals(revision, purge(new PurgeRequest.Key(bytes("/plain"))).compactRevision());
     }
 
     @Test

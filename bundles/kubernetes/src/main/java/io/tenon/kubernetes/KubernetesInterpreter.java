@@ -81,6 +81,13 @@ public final class KubernetesInterpreter implements KeyInterpreter {
         return Retentions.of(stored);
     }
 
+    /** Helm changes only the status of its records, whose content stays in the store, and an undo of a release needs that status. */
+    @Override
+    public boolean isPlainSecret(KeyValue stored) {
+        return ObjectKey.of(stored.getKey()).filter(key -> key.is("secrets")).isPresent() && StoredObject.encryption(stored.getValue()).isEmpty()
+                && HelmRecord.of(stored.getKey()).isEmpty();
+    }
+
     /** @param resources in key order */
     private static List<KeyRange> allBut(List<String> resources) {
         List<KeyRange> ranges = new ArrayList<>();

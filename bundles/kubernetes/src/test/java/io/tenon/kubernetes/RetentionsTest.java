@@ -63,6 +63,18 @@ class RetentionsTest {
                 of("services/endpoints/a/web", object("Endpoints", "u1", "'labels':{'endpoints.kubernetes.io/managed-by':'endpoint-controller'}", "")));
     }
 
+    private boolean isPlainSecret(String path, String value) {
+        cluster.put(path, value);
+        return interpreter.isPlainSecret(cluster.get(key(path)).orElseThrow());
+    }
+
+    @Test
+    void onlyUnencryptedSecretsBesideHelmsRecordsArePlain() {
+        String secret = object("Secret", "u1", "", "");
+        assertEquals(List.of(true, false, false, false), List.of(isPlainSecret("secrets/a/db", secret), isPlainSecret("secrets/a/db", ENCRYPTED),
+                isPlainSecret("secrets/a/sh.helm.release.v1.web.v1", secret), isPlainSecret("configmaps/a/db", object("ConfigMap", "u1", "", ""))));
+    }
+
     @Test
     void compactionFollowsAllButEventsAndLeases() {
         Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();

@@ -3,6 +3,7 @@ package io.tenon.backup.archive;
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.KeyVersion;
 import io.tenon.spi.history.HistoryArchive;
+import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,6 +112,16 @@ public final class Lineage {
         }
     }
 
+    /** See {@link HistoryArchive#search}. */
+    public HistoryArchive.Search searchVersions(Predicate<ByteString> keys, Predicate<KeyValue> versions) throws IOException {
+        HistoryArchive.Search ofOwn = own.search(keys, versions);
+        if (ofOwn.isFound() || firstBase.isEmpty()) {
+            return ofOwn;
+        }
+        Optional<BranchPoint> branch = readableSearch().branch;
+        return new HistoryArchive.Search(branch.isPresent() && parent(branch.get()).searchVersions(keys, versions).isFound(), ofOwn.lastRevision());
+    }
+
     private Lineage parent(BranchPoint branch) throws IOException {
         return new Lineage(context, branch.parent());
     }
@@ -120,15 +132,20 @@ public final class Lineage {
                 || point instanceof RecoveryPoint.Time(Instant time) && !Catalog.basesUntil(timeline.files(BackupFile.BASES), time).isEmpty()) {
             return Optional.empty();
         }
-        Searched searched = search();
-        if (searched.failure.isPresent()) {
-            throw new IOException("an earlier timeline may have that time, but cannot be read: " + searched.failure.get());
-        }
+        Searched searched = readableSearch();
         if (searched.branch.isEmpty() && searched.timelines.size() > 1) {
             throw new IOException("the backup begins later, at " + Recovery.text(firstBase.get().point())
                     + ". No other timeline is known to lead to this cluster's state" + BY_SNAPSHOT);
         }
         return searched.branch.filter(branch -> !(point instanceof RecoveryPoint.Revision(long revision) && revision > branch.revision()));
+    }
+
+    private Searched readableSearch() throws IOException {
+        Searched searched = search();
+        if (searched.failure.isPresent()) {
+            throw new IOException("an earlier timeline may have that time, but cannot be read: " + searched.failure.get());
+        }
+        return searched;
     }
 
     private Searched search() throws IOException {

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** Reads the base and the changes that lead to a point. Damage costs only the points that no other files lead to. Used by one thread; blocks. */
 public final class Recovery {
@@ -202,14 +204,27 @@ public final class Recovery {
     }
 
     void addVersions(ByteString key, long lastRevision, Versions found) throws IOException {
-        Replay.Visitor visitor = row -> {
+        visitBackwards(row -> {
             if (row.key().equals(key) && row.revision() <= lastRevision) {
                 found.add(new KeyVersion(row.revision(), row.time(), row.isTombstone() ? Optional.empty()
                         : Optional.of(KeyValue.parseFrom(row.kv()).getValue()), row.lease(), List.of(), Optional.empty()));
             }
-        };
+        }, found::isFull);
+    }
+
+    /** See {@link HistoryArchive#search}. */
+    HistoryArchive.Search search(Predicate<ByteString> keys, Predicate<KeyValue> versions) throws IOException {
+        boolean[] isFound = {false};
+        long lastRevision = visitBackwards(row -> isFound[0] = isFound[0] || !row.isTombstone() && keys.test(row.key()) && versions.test(parse(row)),
+                () -> isFound[0]);
+        return new HistoryArchive.Search(isFound[0], lastRevision);
+    }
+
+    /** Visits the changes from one base to the next, from the newest back, and last the oldest base. Returns the newest revision. */
+    private long visitBackwards(Replay.Visitor visitor, BooleanSupplier hasEnough) throws IOException {
         ChainFinder finder = new ChainFinder(timeline, progress);
         Optional<BackupFile> later = Optional.empty();
+        long lastRevision = 0;
         for (BackupFile base : finder.bases().reversed()) {
             RecoveryPoint end = later.<RecoveryPoint>map(next -> new RecoveryPoint.Entry(next.index(), next.revision())).orElseGet(RecoveryPoint.Newest::new);
             Chain chain = finder.from(base, end);
@@ -227,13 +242,15 @@ public final class Recovery {
                 new Replay(timeline, later.get(), end, visitor).read(List.of(later.get()), progress);
             }
             later = Optional.of(base);
-            if (found.isFull()) {
-                return;
+            lastRevision = Math.max(lastRevision, chain.end().position().revision());
+            if (hasEnough.getAsBoolean()) {
+                return lastRevision;
             }
         }
         if (later.isPresent()) {
             new Replay(timeline, later.get(), new RecoveryPoint.Newest(), visitor).read(List.of(later.get()), progress);
         }
+        return lastRevision;
     }
 
     /** The newest versions, within limits of their number and their size. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.history.KeyVersion;
 import io.tenon.spi.history.HistoryArchive;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
@@ -96,6 +97,21 @@ class LineageTest {
             assertEquals(second.recovery().versions(key, 100), second.lineage().versions(key, 100));
             String message = assertThrows(IOException.class, () -> writes(second)).getMessage();
             assertTrue(message.contains("cannot be read"), message);
+        }
+    }
+
+    @Test
+    void searchFindsEachVersionThatTheHistoryOfAKeyHas() throws IOException {
+        ByteString key = ByteString.copyFromUtf8("/3/3");
+        timeline(cluster, 10, 200).close();
+        try (ModelBackup second = timeline(cluster, 150, 200)) {
+            Lineage lineage = second.lineage();
+            List<KeyVersion> versions = lineage.versions(key, 100);
+            for (KeyVersion version : versions) {
+                assertEquals(version.value().isPresent(), lineage.searchVersions(key::equals, kv -> kv.getModRevision() == version.revision()).isFound());
+            }
+            HistoryArchive.Search nothing = lineage.searchVersions(_ -> false, _ -> true);
+            assertTrue(!nothing.isFound() && nothing.lastRevision() >= versions.getFirst().revision(), nothing::toString);
         }
     }
 }

@@ -64,7 +64,24 @@ public final class DeletedCommand extends Command {
         boolean all = arguments.flag(ALL);
         String filter = String.join(" ", arguments.rest());
         View view = all ? View.ALL : filter.isEmpty() && !arguments.wantsJson() ? View.BURSTS : View.DELETIONS;
-        return arguments.answer(report(recovery, filter, all || RANGE.matcher(filter).matches() ? Integer.MAX_VALUE : USUAL_LIMIT, view));
+        return answer(arguments, recovery, report(recovery, filter, all || RANGE.matcher(filter).matches() ? Integer.MAX_VALUE : USUAL_LIMIT, view));
+    }
+
+    /** Adds the gaps of the records to a list, and fails if there is one after their beginning. */
+    static String answer(CommandArguments arguments, KeyRecovery recovery, Report list) {
+        List<KeyRecovery.Gap> gaps = recovery.gaps();
+        Optional<Long> beginning = gaps.stream().filter(KeyRecovery.Gap::isBeforeRecords).map(gap -> gap.last() + 1).findFirst();
+        list.forPrograms("firstRevision", beginning.map(Cell::number).orElse(Cell.none()));
+        beginning.ifPresent(revision -> list.remark("the records of this member begin at revision " + revision + "; an older member may list earlier deletions"));
+        List<String> unknown = gaps.stream().filter(gap -> !gap.isBeforeRecords()).map(gap -> "this member has not seen the deletions in the revisions "
+                + gap.first() + "-" + gap.last() + ", which were compacted while it was away or did not record; ask another member, or read the backup with "
+                + "'undo --revisions " + gap.first() + "-" + gap.last() + "'").toList();
+        list.forPrograms("unknown", Cell.list(unknown));
+        unknown.forEach(sentence -> list.remark("INCOMPLETE: " + sentence));
+        if (!unknown.isEmpty()) {
+            throw new FailedCheck(arguments.answer(list));
+        }
+        return arguments.answer(list);
     }
 
     /** What gets a line. */

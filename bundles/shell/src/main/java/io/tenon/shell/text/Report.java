@@ -53,6 +53,12 @@ public final class Report {
         return this;
     }
 
+    /** Rows that people read in remarks. */
+    public Report forPrograms(String key, Table table) {
+        json.add(key, table.json());
+        return this;
+    }
+
     /** A sentence at the end, for people alone. */
     public Report remark(String sentence) {
         remarks.add(sentence);

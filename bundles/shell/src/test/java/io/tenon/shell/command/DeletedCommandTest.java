@@ -1,12 +1,14 @@
 package io.tenon.shell.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.tenon.api.history.DeletedGroup;
 import io.tenon.api.history.DeletionAuthors;
+import io.tenon.api.history.KeyRecovery;
 import io.tenon.shell.command.DeletedCommand.View;
 import io.tenon.shell.text.Report;
 import java.time.Instant;
@@ -127,6 +129,26 @@ class DeletedCommandTest {
         Report report = DeletedCommand.report(new FixedRecovery(List.of(), List.of(), Optional.of("no quorum")), "", 20, View.BURSTS);
         assertTrue(report.text().contains("warning: no quorum"), report::text);
         assertTrue(report.json().contains("\"warnings\":[\"no quorum\"]"), report::json);
+    }
+
+    private static String runWith(KeyRecovery.Gap gap, String... words) throws InterruptedException {
+        DeletedCommand command = new DeletedCommand(new FixedRecovery(List.of(), List.of(), Optional.empty(), List.of(gap)));
+        return command.run(new CommandArguments(command.syntax(), List.of(words), System.out));
+    }
+
+    @Test
+    void listWithAGapFails() {
+        KeyRecovery.Gap gap = new KeyRecovery.Gap(5, 9);
+        String text = assertThrows(Command.FailedCheck.class, () -> runWith(gap)).getMessage();
+        assertTrue(text.contains("INCOMPLETE: this member has not seen the deletions in the revisions 5-9"), text);
+        String json = assertThrows(Command.FailedCheck.class, () -> runWith(gap, "--json")).getMessage();
+        assertTrue(json.contains("\"unknown\":[\"this member has not seen"), json);
+    }
+
+    @Test
+    void listOfANewMemberNamesItsBeginning() throws InterruptedException {
+        String text = runWith(new KeyRecovery.Gap(1, 9));
+        assertTrue(text.contains("the records of this member begin at revision 10"), text);
     }
 
     @Test

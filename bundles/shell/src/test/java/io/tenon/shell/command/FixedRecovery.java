@@ -22,7 +22,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Has these deletions and versions, and restores one key at each call. It is its own slot. */
-record FixedRecovery(List<DeletedGroup> deleted, List<KeyVersion> stored, Optional<String> awaitDeletions) implements KeyRecovery, Contracts {
+record FixedRecovery(List<DeletedGroup> deleted, List<KeyVersion> stored, Optional<String> awaitDeletions, List<KeyRecovery.Gap> gaps)
+        implements KeyRecovery, Contracts {
+
+    FixedRecovery(List<DeletedGroup> deleted, List<KeyVersion> stored, Optional<String> awaitDeletions) {
+        this(deleted, stored, awaitDeletions, List.of());
+    }
 
     FixedRecovery(List<DeletedGroup> deleted, List<KeyVersion> stored) {
         this(deleted, stored, Optional.empty());
@@ -73,7 +78,7 @@ record FixedRecovery(List<DeletedGroup> deleted, List<KeyVersion> stored, Option
     }
 
     @Override
-    public PurgeResult purge(PurgeRequest request) {
+    public PurgeResult purge(PurgeRequest request, Consumer<String> progress) {
         throw new UnsupportedOperationException();
     }
 

@@ -11,7 +11,7 @@ metadata: {name: "pay-for-{{ .Values.tag }}"}
 apiVersion: v1
 kind: Secret
 metadata: {name: pay}
-data: {password: "{{ .Values.tag | b64enc }}"}
+data: {password: "{{ ternary .Values.tag `fixed` .Values.rotates | b64enc }}"}
 ---
 apiVersion: v1
 kind: Service

@@ -28,6 +28,12 @@ public interface KeyRecovery {
      */
     Optional<String> awaitDeletions() throws InterruptedException;
 
+    /**
+     * The revisions of which {@link #deleted} lacks the deletions, because they were compacted before this member saw them. That happens when it catches up
+     * through a snapshot. A gap is listed as long as another member's recycle bin or the backup may have its values.
+     */
+    List<Gap> gaps();
+
     /** The values that were saved before a compaction; empty without the bundle. */
     @Contract.EmptyIfAbsent
     Optional<BinSize> bin();
@@ -53,13 +59,15 @@ public interface KeyRecovery {
             throws InterruptedException;
 
     /**
-     * Removes deleted keys from this member's recycle bin and records, or only finds out what that would do. The removal is durable on return. After a failure
-     * or a crash the same call removes the rest. The keyspace is not changed.
+     * Removes past values from the recycle bins and records of all members, or only finds out what that would do. It then searches the other sources of each
+     * member, which may take minutes with a backup. The removal is durable on return. After a failure, a crash or a result with remainders, the same call
+     * removes the rest. The keyspace is not changed.
      *
-     * @throws io.tenon.api.RefusedException the deletion is unknown, or the files cannot be written; the message says why
+     * @param progress gets lines on the search, on the calling thread
+     * @throws io.tenon.api.RefusedException the deletion is unknown, or this member's files cannot be written; the message says why
      * @throws InterruptedException          the calling thread was interrupted; the purge may still be carried out
      */
-    PurgeResult purge(PurgeRequest request) throws InterruptedException;
+    PurgeResult purge(PurgeRequest request, Consumer<String> progress) throws InterruptedException;
 
     /**
      * Restores keys, or only finds out what that would do. Keys are written by transactions that change nothing if the key was changed meanwhile. If this ends
@@ -100,6 +108,15 @@ public interface KeyRecovery {
 
     /** The revisions from {@code first} to {@code last}, both included, were made in {@code [from, to)}. Without any, {@code last} is below {@code first}. */
     record TimedRevisions(Instant from, Instant to, long first, long last) {
+    }
+
+    /** The revisions from {@code first} to {@code last}, both included. */
+    record Gap(long first, long last) {
+
+        /** Whether these revisions are from before the member's records began: before it joined, or took over its data. */
+        public boolean isBeforeRecords() {
+            return first <= 1;
+        }
     }
 
     /** What a list of versions includes. */

@@ -2,18 +2,18 @@ package io.tenon.api.history;
 
 import com.google.protobuf.ByteString;
 
-/** Which deleted keys to remove from the recycle bin and from the records of deletions. */
+/** Which past values to remove from the recycle bins and from the records of deletions. */
 public record PurgeRequest(Target target, RestoreRequest.Mode mode) {
 
     /** The deleted keys to purge. */
     public sealed interface Target {
     }
 
-    /** All deletions of one key. */
+    /** All deleted and overwritten values of one key. */
     public record Key(ByteString key) implements Target {
     }
 
-    /** All deletions of keys with a prefix. */
+    /** The same for all keys with a prefix. */
     public record Prefix(ByteString prefix) implements Target {
     }
 

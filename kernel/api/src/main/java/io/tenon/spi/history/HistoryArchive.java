@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -44,6 +45,18 @@ public interface HistoryArchive {
      * damaged file the rows come again from other files.
      */
     void replay(long firstRevision, long lastRevision, Rows rows, Consumer<String> progress) throws IOException;
+
+    /**
+     * Searches all versions that the other methods can return, from the newest ones back, until it has found one.
+     *
+     * @param keys     is asked first, so that only some versions are decoded
+     * @param versions true for a version that is searched for
+     */
+    Search search(Predicate<ByteString> keys, Predicate<KeyValue> versions, Consumer<String> progress) throws IOException;
+
+    /** @param lastRevision the newest that the backup had; 0 before its first base */
+    record Search(boolean isFound, long lastRevision) {
+    }
 
     /** Gets rows of the keyspace, on the calling thread. A key may be a view of a large buffer. */
     interface Rows {

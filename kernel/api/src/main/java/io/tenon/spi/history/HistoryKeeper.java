@@ -18,6 +18,8 @@ public interface HistoryKeeper extends RevisionConsumer {
      * aside moves this folder with it, also if no keeper is installed.
      */
     String FOLDER = "member/tenon/history";
+    /** Begins the name of a folder beside {@link #FOLDER}, into which a start has moved a store and the files of its keepers. */
+    String DISPLACED_PREFIX = "displaced-";
 
     /**
      * False for a keeper that only follows when revisions are made. Its news list no deletions, and it does not stand in for a keeper that is still starting:

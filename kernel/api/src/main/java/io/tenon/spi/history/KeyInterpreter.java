@@ -164,6 +164,14 @@ public interface KeyInterpreter {
         return Retention.EACH_SPEC;
     }
 
+    /**
+     * Whether a version has a credential that anyone with the disk can read. Overwriting it is meant to end that value, so the recycle bin keeps only the fact
+     * that it was replaced. Reads only this value, and does not fail for any.
+     */
+    default boolean isPlainSecret(KeyValue stored) {
+        return false;
+    }
+
     /** @see io.tenon.api.history.KeyRecovery#decode */
     Optional<DecodedValue> decode(ByteString value);
 

@@ -86,7 +86,8 @@ class UndeleteIT {
             assertEquals("written later", client.get("/copy/1").getKvs(0).getValue().toStringUtf8());
 
             assertLateDeletionHasNoTimeAndStays(first, client, undelete);
-            assertPurgeNeedsACompaction(first, client);
+            assertPurgeNeedsACompactionAndAllMembers(first, second);
+            assertUnseenRevisionsFailTheList(first);
         }
     }
 
@@ -105,14 +106,32 @@ class UndeleteIT {
         assertEquals(List.of(0, 1), List.of(again.get("restored").getAsInt(), again.get("deletedAgain").getAsInt()));
     }
 
-    private static void assertPurgeNeedsACompaction(TenonServer server, EtcdClient other) throws Exception {
+    private static void assertPurgeNeedsACompactionAndAllMembers(TenonServer server, TenonServer second) throws Exception {
         CommandResult early = server.shell().run("purge /app/2 --yes");
         assertTrue(early.exitCode() == 1 && early.output().contains("etcdctl compact --physical"), early::output);
-        other.compact(other.putOk("other", ByteString.EMPTY));
-        Await.until("the value in the bin", () -> json(server, "purge /app/2").get("notCompacted").getAsInt() == 0);
-        assertEquals(1, json(server, "purge /app/2 --yes").get("values").getAsInt());
-        // The compaction removes the rows after the bin has their values.
-        Await.value("no version of the key", () -> json(server, "history /app/2").getAsJsonArray("versions"), versions -> versions.isEmpty());
+        second.stop();
+        try (EtcdClient client = new EtcdClient(server)) {
+            client.compact(client.putOk("other", ByteString.EMPTY));
+        }
+        CommandResult alone = server.shell().run("purge /app/2 --yes");
+        assertTrue(alone.exitCode() == 1 && alone.output().contains("it does not answer"), alone::output);
+        second.start();
+        Await.value("the purge on all members", () -> server.shell().run("purge /app/2 --yes"), purge -> purge.exitCode() == 0);
+        for (TenonServer member : List.of(server, second)) {
+            Await.value("no version of the key", () -> json(member, "history /app/2").getAsJsonArray("versions"), versions -> versions.isEmpty());
+        }
+    }
+
+    /** As for a member that catches up through a snapshot, the rows are gone before the bundle sees them. */
+    private static void assertUnseenRevisionsFailTheList(TenonServer server) throws Exception {
+        server.shell().run("stop history").ok();
+        try (EtcdClient client = new EtcdClient(server)) {
+            client.ok("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(EtcdClient.bytes("/app/3")).build());
+            client.compact(client.putOk("other", ByteString.EMPTY));
+        }
+        server.shell().run("start history").ok();
+        CommandResult list = Await.value("the gap", () -> server.shell().run("deleted"), result -> result.output().contains("INCOMPLETE"));
+        assertEquals(1, list.exitCode());
     }
 
     /** With authentication, with transactions that take few keys, and on a member that has swapped its engine since. */

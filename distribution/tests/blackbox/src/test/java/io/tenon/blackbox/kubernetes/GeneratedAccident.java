@@ -30,15 +30,17 @@ final class GeneratedAccident {
 
     private final long seed;
     private final ApiServerClient api;
+    private final UndoCluster.Variant variant;
     private final List<ApiResource> kinds;
     private final RandomGenerator random;
     private final List<String> steps = new ArrayList<>();
 
     private enum Step { CREATE, PATCH, LABEL, SCALE, REPLACE, DELETE, REPAIR, OWN }
 
-    GeneratedAccident(long seed, ApiServerClient api, List<ApiResource> served) {
+    GeneratedAccident(long seed, UndoCluster cluster, List<ApiResource> served) {
         this.seed = seed;
-        this.api = api;
+        api = cluster.api();
+        variant = cluster.variant();
         kinds = served.stream().filter(kind -> SAMPLES.get(kind.kind()).size() > 1).sorted(Comparator.comparing(ApiResource::kind)).toList();
         random = new SplittableRandom(seed);
     }
@@ -124,8 +126,8 @@ final class GeneratedAccident {
                 ApiResource other = pick(kinds);
                 hit.add(create(other, name(other) + "-" + steps.size(), "{}"));
             }
-            case PATCH -> api.patch(object, SAMPLES.get(kind.kind()).getLast());
-            case LABEL -> api.patch(object, pick(List.of("{metadata: {labels: {bad: label}}}", "{metadata: {labels: null, annotations: {bad: note}}}")));
+            case PATCH -> patch(object, SAMPLES.get(kind.kind()).getLast());
+            case LABEL -> patch(object, pick(List.of("{metadata: {labels: {bad: label}}}", "{metadata: {labels: null, annotations: {bad: note}}}")));
             case SCALE -> api.patch(object, "{spec: {replicas: %d}}".formatted(pick(List.of(0, 0, 1, 3))));
             case DELETE -> delete(object);
             case REPLACE -> {
@@ -141,9 +143,17 @@ final class GeneratedAccident {
             case OWN -> {
                 ApiObject owner = pick(hit.stream().filter(other -> !other.equals(object) || hit.stream().allMatch(object::equals)).toList());
                 steps.add("  to the owner " + owner + ":");
-                api.patch(object, "{metadata: {ownerReferences: [{apiVersion: '%s', kind: %s, name: '%s', uid: '%s'}]}}".formatted(
+                patch(object, "{metadata: {ownerReferences: [{apiVersion: '%s', kind: %s, name: '%s', uid: '%s'}]}}".formatted(
                         owner.resource().apiVersion(), owner.resource().kind(), owner.name(), owner.equals(object) ? "wrong" : owner.uid()));
             }
+        }
+    }
+
+    private void patch(ApiObject object, String patch) {
+        if (object.is(ApiResource.SECRET) && !variant.keepsReplacedSecrets()) {
+            steps.add("  left out:");
+        } else {
+            api.patch(object, patch);
         }
     }
 

@@ -70,7 +70,7 @@ class GeneratedUndoIT {
             try (UndoCluster cluster = ROUNDS.startCluster(folder, round)) {
                 List<ApiResource> kinds = ClusterDump.kinds(cluster.plane());
                 assertEquals(List.of(), kinds.stream().filter(kind -> !GeneratedAccident.SAMPLES.containsKey(kind.kind())).toList(), "kinds without a sample");
-                run(cluster, rounds.get(round).stream().map(seed -> new GeneratedAccident(seed, cluster.api(), kinds)).toList());
+                run(cluster, rounds.get(round).stream().map(seed -> new GeneratedAccident(seed, cluster, kinds)).toList());
             }
         }
         String summary = ROUNDS.count() + " seeds: " + faults.size() + " faults; " + refused + " of " + counted + " without a rotation ended with a conflict";

@@ -116,9 +116,9 @@ final class RandomAccident {
         switch (mistake) {
             case DELETE_NAMESPACE -> namespaces.forEach(namespace -> delete(objects.expected().get("namespaces/" + namespace)));
             case PRUNE -> prune();
-            case BAD_APPLY -> some(_ -> true).forEach(this::change);
+            case BAD_APPLY -> some(this::isChangeable).forEach(this::change);
             case BAD_APPLY_AND_PRUNE -> {
-                some(_ -> true).forEach(this::change);
+                some(this::isChangeable).forEach(this::change);
                 prune();
             }
             case REPLACE -> some(object -> FILTERED_KINDS.contains(object.resource())).forEach(this::replace);
@@ -172,6 +172,10 @@ final class RandomAccident {
         steps.accept("delete " + object + (hasPods ? " in the " + policy : ""));
         api.delete(object, "{propagationPolicy: %s}".formatted(policy));
         deleted.add(object);
+    }
+
+    private boolean isChangeable(ApiObject object) {
+        return !object.is(ApiResource.SECRET) || objects.cluster().variant().keepsReplacedSecrets();
     }
 
     private void change(ApiObject object) {

@@ -179,8 +179,8 @@ final class RandomApplications {
     /** Half of the releases have two revisions. */
     private void installRelease() {
         boolean isUpgraded = random.nextBoolean();
-        helm("install", "--set=tag=%s,note=none,seed=%s,ip=%s,clusterWide=%b".formatted(isUpgraded ? "old" : "good", objects.seed(), objects.nextClusterIp(),
-                random.nextBoolean()));
+        helm("install", "--set=tag=%s,note=none,seed=%s,ip=%s,clusterWide=%b,rotates=%b".formatted(isUpgraded ? "old" : "good", objects.seed(),
+                objects.nextClusterIp(), random.nextBoolean(), objects.cluster().variant().keepsReplacedSecrets()));
         if (isUpgraded) {
             helm("upgrade", "--reuse-values", "--set=tag=good");
         }

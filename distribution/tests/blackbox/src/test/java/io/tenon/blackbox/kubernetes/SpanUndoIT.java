@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.servers.Await;
+import io.tenon.servers.CommandResult;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -70,7 +71,27 @@ class SpanUndoIT {
             assertEquals("good later", plane.ok("get", "configmap", "changed", "unrelated", "-o", "jsonpath={.items[*].data.k}"));
             assertEquals("good", plane.ok("get", "deployment", "web", "-o", "jsonpath={.spec.template.spec.containers[0].image}"));
             plane.ok("-n", "shop", "get", "clusterrole/reader", "service/web");
+            assertOnlyTheBackupHasARotatedSecret(tenon, plane, source);
         }
+    }
+
+    private static void assertOnlyTheBackupHasARotatedSecret(TenonServer tenon, ControlPlane plane, String source) throws Exception {
+        plane.ok("create", "secret", "generic", "login", "--from-literal=password=hunter2");
+        try (EtcdClient client = new EtcdClient(tenon)) {
+            long first = revision(client) + 1;
+            plane.ok("patch", "secret", "login", "-p", "{\"stringData\":{\"password\":\"rotated\"}}");
+            String undo = "undo --revisions " + first + "-" + revision(client) + " --kind Secret";
+            client.compact(client.putOk("/other", EtcdClient.bytes("")));
+            if (source.endsWith("bin")) {
+                CommandResult refused = tenon.shell().run(undo + " --yes --wait 1s");
+                assertTrue(refused.exitCode() == 1 && refused.output().contains("no replaced values of unencrypted Secrets")
+                        && refused.output().contains("/registry/secrets/default/login"), refused::output);
+            } else {
+                Await.value(source, () -> tenon.shell().run(undo).output(), text -> text.contains("come from " + source));
+                tenon.shell().run(undo + " --yes --wait 1s").ok();
+            }
+        }
+        assertEquals(source.endsWith("bin") ? "rotated" : "hunter2", plane.ok("get", "secret", "login", "-o", "go-template={{base64decode .data.password}}"));
     }
 
     @Test

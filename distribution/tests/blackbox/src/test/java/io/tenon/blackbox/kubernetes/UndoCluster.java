@@ -64,7 +64,12 @@ final class UndoCluster implements AutoCloseable {
         /** Kubernetes uses one of three members, and the operator another one. */
         THREE,
         /** Two clusters share the store, and neither has the usual {@code --etcd-prefix}. */
-        PREFIXES
+        PREFIXES;
+
+        /** The recycle bin keeps no replaced value of an unencrypted Secret. {@link SpanUndoIT} checks that, and accidents of other variants replace none. */
+        boolean keepsReplacedSecrets() {
+            return this == ENCRYPTED || this == BACKUP;
+        }
     }
 
     UndoCluster(Path folder, Variant variant) throws IOException, GeneralSecurityException {

@@ -97,7 +97,7 @@ class ProductionIT {
     private void purgeKey(ManualPage page) {
         terminal.run(workstation, "etcdctl put /app/config v1; etcdctl put /app/token secret");
         Block removal = page.take("Removing a leaked secret");
-        // The page says to repeat the purge, which fails until this member has applied the compaction.
+        // The page says to repeat the purge, which fails while a member has not applied the compaction.
         Await.value("the removal of a secret", () -> terminal.attempt(host(1), removal.text()), result -> result.exitCode() == 0);
         assertEquals("v1", etcdctl("get --prefix /app/ --print-value-only"));
     }

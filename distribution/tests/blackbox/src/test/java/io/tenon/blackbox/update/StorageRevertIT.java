@@ -95,7 +95,7 @@ class StorageRevertIT {
             assertHasReverted(member);
 
             tryAndWrite(member);
-            assertFails("purge again after 'storage accept'", member.shell().run("purge /secret --yes"));
+            assertFails("end the trial with 'storage accept'", member.shell().run("purge /secret --yes"));
             member.ok("storage accept");
             assertFalse(Files.exists(data.resolve("member/tenon/1-mvstore")));
             member.ok("purge /secret --yes");

@@ -52,8 +52,8 @@ public final class LocalEngineDirectory implements EngineDirectory {
 
     @Override
     public Path displace(List<Path> others) throws IOException {
-        Path kept = IntStream.iterate(1, number -> number + 1).mapToObj(number -> data.engines().resolve("displaced-" + number)).filter(Files::notExists)
-                .findFirst().orElseThrow();
+        Path kept = IntStream.iterate(1, number -> number + 1).mapToObj(number -> data.engines().resolve(HistoryKeeper.DISPLACED_PREFIX + number))
+                .filter(Files::notExists).findFirst().orElseThrow();
         create(kept);
         List<Path> moved = new ArrayList<>(others);
         moved.add(data.root().resolve(HistoryKeeper.FOLDER));

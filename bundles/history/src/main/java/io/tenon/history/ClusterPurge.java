@@ -1,0 +1,125 @@
+package io.tenon.history;
+
+import io.tenon.api.Refusal;
+import io.tenon.api.StatusCode;
+import io.tenon.api.history.PurgeRequest;
+import io.tenon.api.history.PurgeResult;
+import io.tenon.api.history.PurgeResult.Source;
+import io.tenon.api.history.RestoreRequest.Mode;
+import io.tenon.api.kv.KeyHistory;
+import io.tenon.api.swap.PreviousStore;
+import io.tenon.spi.history.HistoryArchive;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Purges values on all members, and finds the places in which they remain. Thread-safe; blocks. */
+final class ClusterPurge {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterPurge.class);
+    /** After this time, the values of a compaction are reported as not compacted. */
+    private static final Duration SAVING_TIMEOUT = Duration.ofSeconds(10);
+    private static final long POLL_MILLIS = 20;
+
+    private final Member member;
+    private final RecorderThread recorder;
+    private final PeerPurges peers;
+
+    /**
+     * The member on which this bundle runs.
+     *
+     * @param storesFolder has the stores that a start has set aside
+     */
+    record Member(String name, Path storesFolder, CatchUp catchUp, Supplier<Optional<HistoryArchive>> archive, Supplier<ScheduledSnapshots.Listing> snapshots,
+                  Supplier<Optional<PreviousStore>> previousStore) {
+    }
+
+    /** Waits until the member has recorded all that the cluster has committed, and returns a sentence if that has failed. */
+    interface CatchUp {
+        Optional<String> await() throws InterruptedException;
+    }
+
+    ClusterPurge(Member member, RecorderThread recorder, PeerPurges peers) {
+        this.member = member;
+        this.recorder = recorder;
+        this.peers = peers;
+    }
+
+    /** @see io.tenon.api.history.KeyRecovery#purge */
+    PurgeResult run(PurgeRequest request, Consumer<String> progress) throws InterruptedException {
+        DeletionRecorder records = recorder.await().recorder();
+        // A line may still be growing, and the list of members may be outdated.
+        Optional<String> lag = member.catchUp.await();
+        PurgeTarget target = PurgeTarget.of(request.target(), records);
+        // Only this member knows the number of a line. The line therefore stays until the purge is complete, so that the command can be repeated.
+        Optional<Long> line = request.target() instanceof PurgeRequest.Group(long number) && request.mode() == Mode.WRITE ? Optional.of(number) : Optional.empty();
+        line.ifPresent(records::pin);
+        PurgeResult result = purgeHere(target, request.mode(), lag, progress).plus(peers.purge(target, request.mode(), progress));
+        if (line.isEmpty() || !result.remaining().isEmpty()) {
+            return result;
+        }
+        records.unpin(line.get());
+        return result.plus(removeFromBin(target, Mode.WRITE));
+    }
+
+    /** The part of this member in the purge of another one. */
+    PurgeResult runForPeer(PurgeTarget target, Mode mode) throws InterruptedException {
+        return purgeHere(target, mode, member.catchUp.await(), _ -> { });
+    }
+
+    /** @param lag why the member may not have applied the deletion yet; it would then save the value afterwards */
+    private PurgeResult purgeHere(PurgeTarget target, Mode mode, Optional<String> lag, Consumer<String> progress) throws InterruptedException {
+        Interpretation interpretation = recorder.await().recorder().earlier().interpretation();
+        awaitSaved(interpretation.history());
+        PurgeResult result = removeFromBin(target, mode);
+        if (mode == Mode.WRITE) {
+            // Without the key, whose name may be the secret.
+            LOG.info("purged deleted keys values={} records={} not-compacted={}", result.values(), result.records(), result.notCompacted());
+        }
+        RemainingCopies copies = new RemainingCopies(member.name(), target, interpretation, progress);
+        lag.ifPresent(reason -> copies.add(Source.MEMBER, reason, "wait until it has caught up"));
+        if (result.notCompacted() > 0) {
+            copies.add(Source.HISTORY, "the store's history has such values", "run:  etcdctl compact --physical " + result.compactRevision());
+        }
+        member.previousStore.get().ifPresent(store -> copies.add(Source.TRIAL, "an engine is on trial, and the previous store in " + store.folder()
+                + " may have such values", "end the trial with 'storage accept' or 'storage revert'"));
+        try {
+            copies.listDisplaced(member.storesFolder());
+        } catch (IOException failure) {
+            throw incomplete(failure);
+        }
+        copies.searchSnapshots(member.snapshots.get());
+        Optional<HistoryArchive> archive = member.archive.get();
+        if (archive.isPresent()) {
+            copies.searchBackup(archive.get());
+        }
+        return result.plus(PurgeResult.of(copies.found()));
+    }
+
+    /** {@code etcdctl compact --physical} waits only for the member that it has called. The others may still be saving the values. */
+    private static void awaitSaved(KeyHistory history) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + SAVING_TIMEOUT.toNanos();
+        long compacted = history.compactRevision();
+        while (history.deletedFrom() <= compacted && System.nanoTime() - deadlineNanos < 0) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    private PurgeResult removeFromBin(PurgeTarget target, Mode mode) throws InterruptedException {
+        try {
+            return recorder.purge(target, mode).result(recorder.await());
+        } catch (IOException | UncheckedIOException failure) {
+            throw incomplete(failure);
+        }
+    }
+
+    private static RuntimeException incomplete(Exception failure) {
+        return Refusal.of(StatusCode.UNAVAILABLE, "the purge is incomplete, and the same command continues it: " + failure.getMessage()).asException();
+    }
+}
