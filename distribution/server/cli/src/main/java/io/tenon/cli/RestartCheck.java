@@ -104,10 +104,10 @@ record RestartCheck(List<String> arguments, Map<String, String> environment, Nod
 
     /**
      * Only a start shows whether an edited configuration file works: it may name a port that is in use, or an empty data directory. Flags
-     * that came or went with a deployed bundle do not count.
+     * that came or went with a deployed bundle do not count. Nor does the engine of a new directory, which is another one only during a takeover.
      */
     private void requireSameSettings(NodeConfig now) {
-        List<String> changed = running.flags().keySet().stream().filter(now.flags()::containsKey)
+        List<String> changed = running.flags().keySet().stream().filter(now.flags()::containsKey).filter(flag -> !flag.equals("tenon-storage-engine"))
                 .filter(flag -> !running.flags().get(flag).equals(now.flags().get(flag))).sorted().toList();
         if (!changed.isEmpty()) {
             throw BadFlagException.refused("settings have changed since the start: " + String.join(", ", changed));

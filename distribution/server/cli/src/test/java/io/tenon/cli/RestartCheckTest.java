@@ -101,6 +101,18 @@ class RestartCheckTest {
         assertRefused(check, "tenon-runtime-2.jar has changed");
     }
 
+    /** Only the first start finds a directory of etcd, and adds the engine for it to the flags. */
+    @Test
+    void memberThatHasTakenOverMayRestart() throws IOException {
+        Path member = home.resolve("data/member");
+        Files.createFile(Files.createDirectories(member.resolve("snap")).resolve("db"));
+        RestartCheck check = started("--data-dir=" + member.getParent());
+        assertEquals("bolt", check.running().storage().engine());
+        Files.writeString(Files.createDirectories(member.resolve("tenon")).resolve("MANIFEST"),
+                "tenon manifest 1\nengine=bolt\nformat=1\ngeneration=1\ncrc32c=85b4ce14\n");
+        assertEquals(Optional.empty(), check.refusal(NEXT));
+    }
+
     @Test
     void incompleteProfileIsRefused() throws IOException {
         RestartCheck check = started();
