@@ -5,6 +5,7 @@ import io.tenon.spi.command.BackupReader.Listing;
 import io.tenon.spi.command.CommandCall;
 import io.tenon.spi.command.CommandException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -28,17 +29,27 @@ final class LaterTimelines {
         if (url.isEmpty()) {
             return;
         }
-        BackupReader reader = bundles.flatMap(call -> call.providers(BackupReader.class).stream().findFirst())
-                .orElseThrow(() -> new CommandException("no bundle of this installation can list the backup " + url.get()));
-        List<String> later;
-        try (BackupReader.Backup backup = reader.open(url.get(), Optional.empty(), bundles.orElseThrow())) {
-            later = after(chosen.revision(), chosen.reach().clusterId(), backup.timelines()).stream().filter(name -> !discarded.contains(name)).toList();
-        }
+        List<String> later = after(chosen.revision(), chosen.reach().clusterId(), list(url.get(), bundles)).stream()
+                .filter(name -> !discarded.contains(name)).toList();
         if (!later.isEmpty()) {
             throw new CommandException("the backup has later data than " + chosen.name() + " at revision " + chosen.revision() + ", so the source may be left "
                     + "from an earlier recovery.\nTo get the latest data, set --tenon-found-from=" + url.get() + " without --tenon-found-options.\n"
                     + "To give them up, add to --tenon-found-options: "
                     + later.stream().map(name -> "--discard-timeline=" + name).collect(Collectors.joining(",")));
+        }
+    }
+
+    /** The backup may have been lost with the cluster, and the operator then suspects the source. So a failure names the flag and a way on. */
+    static List<Listing> list(String url, Optional<CommandCall> bundles) throws CommandException {
+        try {
+            BackupReader reader = bundles.flatMap(call -> call.providers(BackupReader.class).stream().findFirst())
+                    .orElseThrow(() -> new IOException("no bundle of this installation reads backups"));
+            try (BackupReader.Backup backup = reader.open(url, Optional.empty(), bundles.orElseThrow())) {
+                return backup.timelines();
+            }
+        } catch (IOException | UncheckedIOException failure) {
+            throw new CommandException("the backup " + url + " may have later data than the source, and cannot be listed: " + Workspace.reason(failure)
+                    + "\nIf that backup is lost, restart all peers with another --tenon-backup-url, or with none (Helm: backup.url; then delete the pods)");
         }
     }
 

@@ -1,10 +1,18 @@
 package io.tenon.offline.recover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.backup.BackupStatus.Point;
 import io.tenon.api.backup.BackupStatus.Range;
+import io.tenon.spi.command.BackupReader;
 import io.tenon.spi.command.BackupReader.Listing;
+import io.tenon.spi.command.CommandCall;
+import io.tenon.spi.command.CommandException;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +36,24 @@ class LaterTimelinesTest {
     @Test
     void snapshotMeetsNoTimelineThatBeganBeforeIt() {
         assertEquals(List.of("2-1"), LaterTimelines.after(60, OptionalLong.empty(), TIMELINES));
+    }
+
+    @Test
+    void backupThatCannotBeListedIsRefusedWithAWayOn() {
+        BackupReader lost = new BackupReader() {
+            @Override
+            public boolean isBackup(Path directory) {
+                return false;
+            }
+
+            @Override
+            public Backup open(String location, Optional<Path> keyFile, CommandCall call) throws IOException {
+                throw new IOException("NoSuchBucket");
+            }
+        };
+        var call = (CommandCall) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {CommandCall.class}, (_, _, _) -> List.of(lost));
+        String refusal = assertThrows(CommandException.class, () -> LaterTimelines.list("s3://lost/prod", Optional.of(call))).getMessage();
+        assertTrue(refusal.contains("s3://lost/prod") && refusal.contains("NoSuchBucket") && refusal.contains("another --tenon-backup-url"), refusal);
     }
 
     @Test
