@@ -105,6 +105,10 @@ public final class LimitFlags implements FlagCheck {
         if (flag.equals(QUOTAS)) {
             return NameList.prefix(flag, typed);
         }
+        if (Network.isMalformed(typed)) {
+            throw refused(flag, typed, "is no address. Write one without a port, or a network such as 10.0.0.0/24. "
+                    + "In the name of a user or certificate, write . as \\x2e and : as \\x3a");
+        }
         return SPECIAL_CLIENT.matcher(typed).matches() ? typed : NameList.name(flag, typed);
     }
 

@@ -19,8 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Token buckets of calls and bytes for each client, which hold the amount of one second. A call beyond them waits behind the client's earlier calls. It is
@@ -39,7 +37,6 @@ final class RateLimiter {
     /** The size of an answer is known only afterwards, so a bucket of bytes may be overdrawn, by at most the amount of this time. */
     static final int MAX_DEBT_SECONDS = 60;
     static final Duration MAX_DELAY = Duration.ofMinutes(2);
-    private static final Logger LOG = LoggerFactory.getLogger(RateLimiter.class);
     private static final Duration TICK = Duration.ofMillis(10);
     private static final int TICKS_PER_SWEEP = 10;
     private static final double SECOND_NANOS = 1e9;
@@ -93,10 +90,6 @@ final class RateLimiter {
             Rule rule = rules.getOrDefault(limit.name(), new Rule(limit.name()));
             rule.limit = limit;
             next.put(limit.name(), rule);
-            if (Network.isMalformed(limit.name())) {
-                LOG.warn("--{}: {} is read as the name of a user or certificate; write an address without a port, or a network such as 10.0.0.0/24",
-                        LimitFlags.RATES, limit.name());
-            }
         }
         networks = next.values().stream().flatMap(rule -> Network.named(rule.limit.name()).stream().map(network -> new NetworkRule(network, rule)))
                 .sorted(Comparator.comparingInt(each -> each.network.hostBits())).toList();

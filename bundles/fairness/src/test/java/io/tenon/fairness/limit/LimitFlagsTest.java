@@ -26,6 +26,14 @@ class LimitFlagsTest {
     }
 
     @Test
+    void mistypedAddressIsRefusedUnlessItIsEscaped() {
+        for (String value : List.of("10.0.0.1:2379=1/s", "localhost:2379=1/s", "10.0.0.0/33=1/s", "10.0.0.256=1/s")) {
+            assertThrows(BadFlagException.class, () -> LimitFlags.rates(value), value);
+        }
+        assertEquals(List.of(new Limit("localhost:a", 1, UNLIMITED)), LimitFlags.rates("localhost\\x3aa=1/s"));
+    }
+
+    @Test
     void malformedRatesAreRefused() {
         for (String value : List.of("a", "a=", "=1/s", "a=100", "a=1MB", "a=10k/s", "a=0/s", "a=0B/s", "a=-1/s", "a=1/s,a=2/s", "a=unlimited,a=1/s",
                 "a=1/s,a=1MB/s,a=2MB/s", "a=99999999999999999999/s", "a".repeat(LimitFlags.MAX_NAME_LENGTH + 1) + "=1/s")) {
