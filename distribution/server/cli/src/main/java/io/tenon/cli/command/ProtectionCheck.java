@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** A setting that asks for authentication or TLS is obeyed, or ends the start (ADR 58). etcd ignores such settings, at most with a warning. */
+/** A setting that asks for a protection, such as TLS or a backup, is obeyed, or ends the start (ADR 58). etcd ignores such settings, at most with a warning. */
 final class ProtectionCheck {
     private static final String PREFIX = "ETCD_";
     private static final Set<String> OF_USERS = Set.of(ProtectionFlags.REQUIRE_AUTH, ProtectionFlags.ROOT_PASSWORD, ProtectionFlags.ALLOW_NONE);

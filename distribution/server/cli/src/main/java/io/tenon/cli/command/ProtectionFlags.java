@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The flags that ask for authentication or encryption, and the other names that people give them. */
+/** The flags that ask for authentication, encryption or another protection of the data, and the other names that people give them. */
 final class ProtectionFlags {
     static final String REQUIRE_AUTH = "tenon-require-auth";
     /** Not a flag: any setting that gives root's password, which asks for authentication. */
@@ -40,8 +40,8 @@ final class ProtectionFlags {
             Map.entry("peer-allowed-hostname", "peer-cert-allowed-hostname"));
     /** With or without the prefix of Tenon's flags. These count also if no bundle declares such a flag. */
     private static final List<String> OF_ROOT_PASSWORD = List.of(ROOT_PASSWORD, ROOT_PASSWORD + "-file");
-    /** Variables of clients that resemble a flag with a path, and may be in the same file. */
-    private static final Set<String> OF_CLIENTS = Set.of("client-ca-file");
+    /** Variables of clients and scripts that resemble a flag with a text as its value, and may be in the same file. */
+    private static final Set<String> OF_OTHER_PROGRAMS = Set.of("client-ca-file", "project", "tenon-project", "quota");
     private static final String FALSE_WORDS = "false|f|0|disabled?";
     private static final String BOOLEAN_WORDS = "true|t|1|required?|enabled?|" + FALSE_WORDS;
     /** A name of fewer letters may have one wrong letter, and a longer one two. */
@@ -52,7 +52,7 @@ final class ProtectionFlags {
 
     ProtectionFlags() {
         Flags.names().forEach(flag -> flags.put(letters(flag), flag));
-        OF_CLIENTS.forEach(name -> flags.put(letters(name), name));
+        OF_OTHER_PROGRAMS.forEach(name -> flags.put(letters(name), name));
         Flags.names().stream().filter(flag -> DeclaredFlags.has(flag, Trait.PROTECTS))
                 .forEach(flag -> flags.putIfAbsent(letters(flag.replaceFirst("^tenon-", "")), flag));
         OF_ROOT_PASSWORD.stream().flatMap(name -> Stream.of(name, "tenon-" + name)).forEach(name -> flags.put(letters(name), ROOT_PASSWORD));

@@ -98,6 +98,12 @@ class ProtectionCheckTest {
             file peer-transport-security: {peer-client-cert-auth: on} | key peer-client-cert-auth      | peer-client-cert-auth
             file peer-transport-securty: {allowed-cn: [m1]}           | key allowed-cn                 | peer-cert-allowed-cn
             file etcd: {client-transport-security: {auto-tls: true}}  | key auto-tls                   | auto-tls
+            --tenon-protect=/app/ file name: a                        | flag --tenon-protect           | tenon-protect
+            --tenon-backup-url=/backups file name: a                  | flag --tenon-backup-url        | tenon-backup-url
+            file tenon-snapshot-evry: 1h                              | key tenon-snapshot-evry        | tenon-snapshot-every
+            TENON_DELETE_LIMIT=1000                                   | variable TENON_DELETE_LIMIT    | tenon-delete-limit
+            ETCD_TENON_QUOTA=/a/=10keys                               | variable ETCD_TENON_QUOTA      | tenon-quotas
+            ETCD_TENON_RATE_LIMITS=a=1/s file name: a                 | variable ETCD_TENON_RATE       | tenon-rate-limits
             """)
     void ignoredProtectionEndsTheStart(String settings, String origin, String flag) throws IOException {
         String error = refusal(settings);
@@ -122,7 +128,8 @@ class ProtectionCheckTest {
     void variablesOfKubernetesServicesStart() throws IOException {
         var settings = new StringBuilder();
         for (String service : List.of("ETCD", "ETCD_CLIENT", "ETCD_PEER", "ETCD_HEADLESS", "ETCD_METRICS", "ETCD_AUTH", "ETCD_CERT", "ETCD_TLS", "ETCD_CA",
-                "ETCD_CLIENT_CERT", "ETCD_PEER_CERT", "ETCD_AUTO", "ETCD_KEY", "ETCD_0", "TENON", "TENON_CLIENT", "TENON_PEER", "TENON_CONSOLE")) {
+                "ETCD_CLIENT_CERT", "ETCD_PEER_CERT", "ETCD_AUTO", "ETCD_KEY", "ETCD_0", "TENON", "TENON_CLIENT", "TENON_PEER", "TENON_CONSOLE",
+                "ETCD_BACKUP", "TENON_BACKUP")) {
             for (String variable : List.of("_PORT=tcp://10.0.0.1:2379", "_SERVICE_HOST=10.0.0.1", "_SERVICE_PORT=2379", "_SERVICE_PORT_CLIENT=2379",
                     "_PORT_2379_TCP=tcp://10.0.0.1:2379", "_PORT_2379_TCP_PROTO=tcp", "_PORT_2379_TCP_PORT=2379", "_PORT_2379_TCP_ADDR=10.0.0.1")) {
                 settings.append(service).append(variable).append(' ');
@@ -165,6 +172,7 @@ class ProtectionCheckTest {
         "ETCD_USERNAME=a ETCD_PASSWORD=b ETCD_CA_CERT_FILE=/ca ETCD_CERT=/c ETCD_KEY=/k ETCDCTL_CERT_FILE=/c ETCD_CONF_FILE=/f ETCD_LOG_FILE=/l",
         "ETCD_CLIENT_CA_FILE=/ca ETCD_CLIENT_CERT_PATH=/c ETCD_PEER_CERT_PATH=/c", "ETCD_TLS_MAX_VERSION=TLS1.3 file name: a",
         "ETCD_AUTH_TOKEN_TL=5 ETCD_CLIENT_CERT_AUHT=false TENON_HEAP=1g CERT_FILE=/c", "ETCD_AUTH_TOKEN=simple ETCD_AUTO_TLS=false ETCD_CORS=* file name: a",
+        "ETCD_PROJECT=shop TENON_PROJECT=shop ETCD_QUOTA=8GiB ETCD_BACKUP_DIR=/b ETCD_SNAPSHOTS_DIR=/s", "--tenon-protect=/a/ file tenon-protect: /a/",
         "ETCD_PEER_CERT_AUTH=true ETCD_PEER_CA_FILE=/ca --peer-trusted-ca-file=/ca", "--tls-min-version=TLS1.3 file tls-min-version: TLS1.3",
         "file {client-transport-security: {ca-file: null}, client-cert-auth: false, discovery-config: {cert-file: /c}}",
         "file {x-tls: &tls {cert-file: /c, key-file: /k}, peer-transport-security: *tls}", "--cert-file=/c --key-file=/k",
