@@ -28,6 +28,12 @@ class KeyWordsTest {
     }
 
     @Test
+    void wordsAreQuotedBehindQuotesAndInLaterCommands() {
+        assertEquals("restore '/my dir/' --at \"5 min\" --into '/a\\x00/'", KeyWords.quote("restore '/my dir/' --at \"5 min\" --into /a\\x00/"));
+        assertEquals("ls a*; purge 'C:\\a' && purge 'C:\\b'", KeyWords.quote("ls a*; purge C:\\a && purge C:\\b"));
+    }
+
+    @Test
     void everyKeyCanBeTypedAsItIsPrinted() throws Exception {
         var processor = new CommandProcessorImpl(null);
         processor.addCommand("tenon", (Function) (_, words) -> words.stream().map(String::valueOf).toList(), "history");
@@ -38,8 +44,9 @@ class KeyWordsTest {
             for (int round = 0; round < 2_000; round++) {
                 ByteString key = ByteString.copyFromUtf8(random.ints(1 + random.nextInt(4), 0, parts.size()).mapToObj(parts::get).collect(joining()));
                 String word = KeyPattern.word(key);
-                List<?> typed = (List<?>) session.execute(KeyWords.quote("history " + word + " " + word));
-                assertEquals(List.of(List.of(key), List.of(key)), typed.stream().map(one -> KeyPattern.parse((String) one).parts()).toList(), word);
+                List<?> typed = (List<?>) session.execute(KeyWords.quote("history " + word + " 'a b' " + word));
+                assertEquals(List.of(List.of(key), List.of(ByteString.copyFromUtf8("a b")), List.of(key)),
+                        typed.stream().map(one -> KeyPattern.parse((String) one).parts()).toList(), word);
                 assertFalse(((String) typed.getFirst()).startsWith("-"), word);
             }
         } finally {
@@ -48,7 +55,8 @@ class KeyWordsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"update /opt/*.jar", "restore /a/ --from /backup/*.db", "deleted \"/registry/*/shop/\"", "history /a\\ b"})
+    @ValueSource(strings = {"update /opt/*.jar", "restore /a/ --from /backup/*.db", "deleted \"/registry/*/shop/\"", "history /a\\ b",
+        "restore /a/ --from '/my dir'/*.db", "history 'a; purge b*'", "history \"a\\\" b*\""})
     void otherLinesStayAsTheyAre(String line) {
         assertEquals(line, KeyWords.quote(line));
     }
