@@ -8,13 +8,16 @@ import io.tenon.api.history.PurgeResult.Source;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.swap.PreviousStore;
+import io.tenon.api.text.Durations;
 import io.tenon.spi.history.HistoryArchive;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -34,10 +37,11 @@ final class ClusterPurge {
     /**
      * The member on which this bundle runs.
      *
-     * @param storesFolder has the stores that a start has set aside
+     * @param storesFolder    has the stores that a start has set aside
+     * @param isBackupStopped whether flags ask for a backup or for snapshots, which cannot be searched because their bundle does not run
      */
     record Member(String name, Path storesFolder, CatchUp catchUp, Supplier<Optional<HistoryArchive>> archive, Supplier<ScheduledSnapshots.Listing> snapshots,
-                  Supplier<Optional<PreviousStore>> previousStore) {
+                  Supplier<Optional<PreviousStore>> previousStore, BooleanSupplier isBackupStopped) {
     }
 
     /** Waits until the member has recorded all that the cluster has committed, and returns a sentence if that has failed. */
@@ -49,6 +53,12 @@ final class ClusterPurge {
         this.member = member;
         this.recorder = recorder;
         this.peers = peers;
+    }
+
+    /** Whether these flags ask for the continuous backup or for scheduled snapshots. They lack both without the jar of the bundle {@code backup}. */
+    static boolean asksForBackup(Map<String, String> flags) {
+        return !flags.getOrDefault("tenon-backup-url", "").isEmpty()
+                || Durations.parse(flags.getOrDefault("tenon-snapshot-every", "")).filter(Duration::isPositive).isPresent();
     }
 
     /** @see io.tenon.api.history.KeyRecovery#purge */
@@ -94,10 +104,15 @@ final class ClusterPurge {
         } catch (IOException failure) {
             throw incomplete(failure);
         }
+        // Asked before and after the searches, because the bundle may start or stop meanwhile.
+        boolean wasBackupStopped = member.isBackupStopped.getAsBoolean();
         copies.searchSnapshots(member.snapshots.get());
         Optional<HistoryArchive> archive = member.archive.get();
         if (archive.isPresent()) {
             copies.searchBackup(archive.get());
+        }
+        if (wasBackupStopped || member.isBackupStopped.getAsBoolean()) {
+            copies.add(Source.BACKUP, "the bundle backup does not run, so the backup and the snapshots cannot be searched", "start that bundle");
         }
         return result.plus(PurgeResult.of(copies.found()));
     }

@@ -120,7 +120,8 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
         Interpretation interpretation = new Interpretation(this::interpreter, history, node::read);
         recorder = new RecorderThread(host, () -> RecorderThread.open(interpretation, node, config));
         purge = new ClusterPurge(new ClusterPurge.Member(config.name(), folder.toAbsolutePath().getParent(), this::awaitDeletions,
-                this::archive, this::snapshotsForRestore, swaps::previous), recorder, new PeerPurges(self, book, peerCalls, links));
+                this::archive, this::snapshotsForRestore, swaps::previous, () -> archives.isEmpty() && ClusterPurge.asksForBackup(config.flags())),
+                recorder, new PeerPurges(self, book, peerCalls, links));
         purgeEndpoint = new PurgeEndpoint(self, purge::runForPeer);
         timer.scheduleWithFixedDelay(this::expire, 1, 1, TimeUnit.MINUTES);
     }

@@ -41,6 +41,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -75,6 +76,7 @@ class ClusterPurgeTest {
         ClusterPurge.CatchUp catchUp = Optional::empty;
         Optional<HistoryArchive> archive = Optional.empty();
         Optional<PreviousStore> previous = Optional.empty();
+        Map<String, String> flagsOfStoppedBackup = Map.of("tenon-backup-url", "", "tenon-snapshot-every", "0s");
 
         Node(String name, long id) throws IOException {
             stores = folder.resolve(name);
@@ -88,7 +90,7 @@ class ClusterPurgeTest {
             var peers = new PeerPurges(self, fake(PeerBook.class, (_, _, _) -> page), (_, request, _, reply) -> port.accept(request, reply),
                     fake(PeerLinks.class, (_, _, _) -> Optional.of(new PeerVersion(program, 3, 5))));
             purge = new ClusterPurge(new ClusterPurge.Member(name, stores, () -> catchUp.await(), () -> archive, () -> new Listing(snapshots, List.of()),
-                    () -> previous), thread, peers);
+                    () -> previous, () -> ClusterPurge.asksForBackup(flagsOfStoppedBackup)), thread, peers);
             endpoint = new PurgeEndpoint(self, purge::runForPeer);
         }
 
@@ -165,6 +167,13 @@ class ClusterPurgeTest {
         assertEquals(List.of("2 MEMBER"), remaining(TOKEN));
         program = PeerVersion.Program.ETCD;
         assertEquals(List.of(), remaining(TOKEN));
+    }
+
+    @Test
+    void sourcesOfAStoppedBundleAreNoSuccess() throws InterruptedException {
+        first.flagsOfStoppedBackup = Map.of("tenon-backup-url", "/backup");
+        second.flagsOfStoppedBackup = Map.of("tenon-snapshot-every", "1h");
+        assertEquals(List.of("first BACKUP", "second BACKUP"), remaining(TOKEN));
     }
 
     @Test
