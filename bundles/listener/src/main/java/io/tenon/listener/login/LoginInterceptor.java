@@ -1,5 +1,6 @@
 package io.tenon.listener.login;
 
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -28,8 +29,10 @@ public record LoginInterceptor(RequiredLogin login) implements ServerInterceptor
             return next.startCall(call, headers);
         }
         var pending = new PendingCall<>(call, headers, next);
+        // The service needs the deadline of its call, and the values that other interceptors have attached.
+        Runnable start = Context.current().wrap(pending::start);
         login.admit(ClientToken.of(headers), Optional.ofNullable(call.getAttributes().get(CertificateName.KEY)), ThreadExecutorMap.currentExecutor(),
-                Reply.of(_ -> pending.start(), pending::refuse));
+                Reply.of(_ -> start.run(), pending::refuse));
         return pending;
     }
 
