@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.wiring.BundleWiring;
 
@@ -25,8 +26,9 @@ public record RequiredLogin(Gate gate, Demand demand) {
     /** Service property: {@code true} admits anonymous clients. The service then checks permissions itself, or reveals nothing. */
     public static final String PUBLIC = "tenon.public";
     private static final String GATE = "io/tenon/api/auth/Gate";
-    /** These contracts read keys with all permissions. */
-    private static final List<String> READERS = List.of("io/tenon/api/kv/KeyValues", "io/tenon/api/kv/KeyHistory", "io/tenon/api/watch/Watches");
+    /** These contracts reach keys with all permissions. A lease names its keys, and its revocation deletes them. */
+    private static final List<String> READERS = Stream.of("kv/KeyValues", "kv/KeyHistory", "watch/Watches", "lease/Leases", "history/KeyRecovery",
+            "maintenance/Maintenance", "proposal/Proposals", "v2/V2Tree").map("io/tenon/api/"::concat).toList();
 
     /**
      * The login for the services of a bundle. Any user is enough, unless the bundle reads keys without asking for the user's permissions. Its class files
