@@ -131,7 +131,7 @@ class NodePagesIT {
     @Test
     void flagsAreListedWithoutSecretsAndChangedOnesFirst() throws Exception {
         try (Browser browser = new Browser(folder, Browser.Scheme.LIGHT); ConsoleNode node = ConsoleNode.start(folder, "--discovery-password=hunter2",
-                "--tenon-recycle-bin-age=2w", "--quota-backend-bytes=9007199254740993", "--tenon-protect=/<b>bold</b>/", "--tenon-rollout=insecure")) {
+                "--tenon-recycle-bin-age=2w", "--quota-backend-bytes=9007199254740993", "--initial-cluster-token=/<b>bold</b>/", "--tenon-rollout=insecure")) {
             browser.open(ConsoleNode.address(node.console()), "All members answer");
             browser.click("Flags");
             browser.awaitText("flags differ from their default");
