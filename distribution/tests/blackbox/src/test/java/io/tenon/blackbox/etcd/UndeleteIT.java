@@ -129,7 +129,9 @@ class UndeleteIT {
             client.ok("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(EtcdClient.bytes("/app/3")).build());
             client.compact(client.putOk("other", ByteString.EMPTY));
         }
-        server.shell().run("start history").ok();
+        // The keyspace keeps its notes on deletions for the bundle, but only in memory.
+        server.stop();
+        server.start();
         CommandResult list = Await.value("the gap", () -> server.shell().run("deleted"), result -> result.output().contains("INCOMPLETE"));
         assertEquals(1, list.exitCode());
     }
