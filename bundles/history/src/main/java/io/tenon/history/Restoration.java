@@ -24,6 +24,7 @@ import io.tenon.history.DeletedGroups.Group;
 import io.tenon.history.FinalComparison.PlainKey;
 import io.tenon.history.KeyTrace.Kept;
 import io.tenon.history.SourceChoice.Opened;
+import io.tenon.history.UnreadDeletions.Doubt;
 import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.history.RestorePlan;
 import io.tenon.spi.history.RestorePlan.Purpose;
@@ -313,9 +314,9 @@ final class Restoration {
     private PlainUndo.Rule unlessInDoubt(ByteString key, long deletedRevision, PlainUndo.Rule rule) {
         return present -> {
             PlainUndo decision = rule.decide(present);
-            Optional<Group> later = decision instanceof PlainUndo.Write && present.isEmpty() ? sources.unread().find(key, deletedRevision) : Optional.empty();
-            return later.isEmpty() ? decision : new PlainUndo.Keep(Outcome.CONFLICT, "line " + later.get().number()
-                    + " may have deleted it again, and no source has that deletion; 'restore --key' writes it all the same", Detail.DELETED_LATER);
+            Optional<Doubt> later = decision instanceof PlainUndo.Write && present.isEmpty() ? sources.unread().find(key, deletedRevision) : Optional.empty();
+            return later.isEmpty() ? decision : new PlainUndo.Keep(Outcome.CONFLICT, later.get().name()
+                    + " may have deleted it again, and no source shows that; 'restore --key' writes it all the same", Detail.DELETED_LATER);
         };
     }
 

@@ -248,7 +248,8 @@ final class SourceChoice {
             boolean hasAny = own.gone() < group.keys();
             boolean isInBackup = member.archive().filter(archive -> archive.covers(group.firstRevision() - 1, group.lastRevision())).isPresent();
             Optional<Opened> other = Optional.empty();
-            if (own.gone() > 0 && (isInBackup || !hasAny)) {
+            boolean lacksLater = !unreadByMember(group.lastRevision(), _ -> false).doubts().isEmpty();
+            if (isInBackup && (own.gone() > 0 || lacksLater) || !hasAny) {
                 other = chain.fromBackup(archive -> deletedInBackup(archive, group));
             }
             if (own.gone() > 0 && other.isEmpty()) {
@@ -286,8 +287,7 @@ final class SourceChoice {
 
     /** The deletions after a revision that the recycle bin lacks, except those that are undone. */
     private UnreadDeletions unreadByMember(long afterRevision, Predicate<Group> isAsked) {
-        return new UnreadDeletions(member.records().recorder().groups().stream().filter(isAsked.negate()).toList(),
-                member.records().bin().gaps(afterRevision + 1, history.deletedFrom() - 1));
+        return UnreadDeletions.in(member.records().bin().gaps(afterRevision + 1, history.deletedFrom() - 1), member.records().recorder(), isAsked);
     }
 
     private Opened deletedInBackup(HistoryArchive archive, Group group) throws IOException {
@@ -299,8 +299,9 @@ final class SourceChoice {
         warnings.addAll(found.warnings());
         gone = () -> Math.max(0, group.keys() - keys.count());
         // The backup may end earlier, and a compaction may have come while it was read.
-        unread = new UnreadDeletions(member.records().recorder().groups(), found.revision() >= history.compactRevision() ? List.of()
-                : List.of(new CompleteRevisions.Span(found.revision() + 1, history.compactRevision())));
+        unread = found.revision() >= history.compactRevision() ? UnreadDeletions.NONE
+                : UnreadDeletions.in(List.of(new CompleteRevisions.Span(found.revision() + 1, history.compactRevision())), member.records().recorder(),
+                        _ -> false);
         return new Opened(keys, keys, Kind.BACKUP, BACKUP);
     }
 
@@ -487,9 +488,9 @@ final class SourceChoice {
         unread = unreadByMember(traces.all().stream().mapToLong(KeyTrace::lastDeletion).filter(revision -> revision > 0).min()
                 .orElse(history.compactRevision()), isAsked);
         LongSummaryStatistics needed = new LongSummaryStatistics();
-        for (KeyTrace trace : unread.lines().isEmpty() ? List.<KeyTrace>of() : traces.all()) {
+        for (KeyTrace trace : unread.doubts().isEmpty() ? List.<KeyTrace>of() : traces.all()) {
             trace.lastDeleted().filter(deleted -> filter.objectKind(deleted.read()).isEmpty()).flatMap(_ -> unread.find(trace.key(), trace.lastDeletion()))
-                    .ifPresent(line -> LongStream.of(trace.lastDeletion() + 1, Math.min(line.lastRevision(), history.deletedFrom() - 1)).forEach(needed));
+                    .ifPresent(doubt -> LongStream.of(trace.lastDeletion() + 1, doubt.lastRevision()).forEach(needed));
         }
         Revisions later = new Revisions(needed.getMin(), needed.getMax());
         if (needed.getCount() > 0 && chain.replay(later, source -> traces.noteDeletions(source.replay(), later)).isPresent()) {

@@ -315,6 +315,19 @@ class RestoreTargetsTest {
     }
 
     @Test
+    void keysStayAwayIfTheMemberHasNotSeenLaterRevisions() throws Exception {
+        deleteAndWriteAgain();
+        compact();
+        // The member catches up by a snapshot, in which the second deletion is compacted.
+        live.remove("/k/b");
+        toldRevision = ++revision;
+        history.readable = revision + 1;
+        tell(List.of());
+        assertEquals(List.of("/k/a DELETED_LATER", "/k/b DELETED_LATER", "/k/c DELETED_LATER"), differences(undoLines(1L)));
+        assertEquals(List.of(), keyspace.revisions);
+    }
+
+    @Test
     void spanReadsLaterDeletionsThatTheBinLacks() throws Exception {
         long first = deleteAndWriteAgain();
         compact();
