@@ -38,6 +38,7 @@ import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerEndpoint;
 import io.tenon.spi.transport.PeerLinks;
 import io.tenon.spi.transport.PeerRequest;
+import io.tenon.tls.TlsFlags;
 import io.tenon.wire.etcdserverpb.MemberListRequest;
 import java.nio.file.Path;
 import java.util.Hashtable;
@@ -75,6 +76,8 @@ public final class RolloutComponent implements RolloutAgent.Host, StartCheck, Pe
     private final JarTransfer transfer;
     private final RolloutAgent agent;
     private final boolean hadState;
+    /** Peers that share the authority with clients may have choices from 0.4.0, which trusted them. */
+    private final boolean sharesAuthority;
     private final List<ServiceRegistration<?>> services;
     private volatile List<ClusterMember> members = List.of();
     private volatile long caughtUpMillis = Long.MAX_VALUE;
@@ -118,6 +121,7 @@ public final class RolloutComponent implements RolloutAgent.Host, StartCheck, Pe
         var parts = new MemberParts(values, policy, new EngineChange(swaps, values), transfer);
         var file = new StateFile(folder.resolve("STATE"));
         hadState = access.trust().mode() != PeerTrust.Mode.OFF && file.exists();
+        sharesAuthority = access.trust().mode() != PeerTrust.Mode.OFF && new TlsFlags(config.flags(), config.dataDirectory()).sharedAuthority().isPresent();
         agent = new RolloutAgent(this, file, access, new TaskRunner(parts, probe, calls, node));
         Supplier<Optional<String>> release = () -> values.patchRelease(agent.state().adopted());
         services = List.of(bundles.registerService(new String[] {StartCheck.class.getName(), PeerEndpoint.class.getName()}, this, new Hashtable<>()),
@@ -149,8 +153,8 @@ public final class RolloutComponent implements RolloutAgent.Host, StartCheck, Pe
         if (caughtUpMillis == Long.MAX_VALUE) {
             caughtUpMillis = agent.nowMillis();
             policy.unknownLocks(values).forEach(word -> LOG.warn("--tenon-rollout-locked names neither a flag nor a bundle of this member name={}", word));
-            // A member that can get no choices starts as it would without this bundle.
-            mayServe = !hadState && !access.hasTrustedPeer(identity().orElseThrow().memberId());
+            // A member whose cluster can have no choices starts as it would without this bundle.
+            mayServe = !hadState && !sharesAuthority && !access.hasTrustedPeer(identity().orElseThrow().memberId());
             if (!mayServe) {
                 agent.askAll();
             }

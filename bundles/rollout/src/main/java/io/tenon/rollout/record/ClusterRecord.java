@@ -66,6 +66,11 @@ public record ClusterRecord(Version version, ClusterChoices accepted, Optional<R
         return Stream.concat(onTrial, chosen).map(value -> JarValue.parse(value).digest()).collect(Collectors.toSet());
     }
 
+    /** Keeps only the version. The result does not {@link #exists exist} if the rollouts have ended, and have left no choice. */
+    ClusterRecord withoutContent() {
+        return accepted.entries().isEmpty() && running.isEmpty() && !history.isEmpty() ? NONE : NONE.with(version);
+    }
+
     public ClusterRecord with(Version next) {
         return new ClusterRecord(next, accepted, running, history);
     }

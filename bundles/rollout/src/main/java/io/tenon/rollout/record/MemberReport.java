@@ -65,8 +65,8 @@ public record MemberReport(long term, ClusterRecord record, boolean isCommitted,
         return Collections.unmodifiableMap(new TreeMap<>(map));
     }
 
-    /** The report of a peer from which this member accepts no choices: only its status is shown. */
+    /** The report of a peer from which this member accepts no choices: only its status is shown, and whether it has any. */
     public MemberReport statusOnly() {
-        return new MemberReport(term, ClusterRecord.NONE, false, status, Optional.empty(), Map.of(), Optional.empty());
+        return new MemberReport(term, record.withoutContent(), false, status, Optional.empty(), Map.of(), Optional.empty());
     }
 }

@@ -124,7 +124,7 @@ public final class RolloutMachine {
         if (member.leader() == self) {
             lead(nowMillis, wallMillis);
         }
-        if (!isInformed && member.isCaughtUp()) {
+        if (!isInformed && member.isCaughtUp() && peerWithRefusedChoices().isEmpty()) {
             hasGivenUpAsking = !hasHeardEnough() && nowMillis - caughtUpMillis >= START_TIMEOUT_MILLIS && mayNeverHearEnough();
             isInformed = hasGivenUpAsking || hasHeardEnough();
         }
@@ -232,6 +232,12 @@ public final class RolloutMachine {
                 && members.stream().anyMatch(peer -> peer.presence() == Presence.FOREIGN || peer.presence() == Presence.REFUSING);
     }
 
+    /** A new member must not serve without the cluster's protections only because it exchanges no choices with the peers that have them. */
+    private Optional<PeerView> peerWithRefusedChoices() {
+        return members().stream().filter(peer -> !record.exists() && peer.presence() == Presence.REFUSING
+                && peer.report().filter(report -> report.record().exists()).isPresent()).findFirst();
+    }
+
     private void superviseTrial(ClusterRecord known, long nowMillis) {
         adoption.want(known.accepted().of(name));
         Answer leader = answers.get(member.leader());
@@ -315,8 +321,11 @@ public final class RolloutMachine {
     /** Why the member must not serve its first client yet. */
     public Optional<String> startObstacle() {
         if (!isInformed) {
-            return Optional.of("it asks the other members for the cluster's choices" + members().stream().filter(peer -> peer.presence() == Presence.ABSENT)
-                    .map(peer -> "; " + peer.name() + " " + peer.reason()).collect(Collectors.joining()));
+            return peerWithRefusedChoices().map(peer -> peer.name() + " has the cluster's choices, but " + peer.reason()
+                    + ". Correct that on all members, or start this one with --tenon-rollout=off to serve without the choices")
+                    .or(() -> Optional.of("it asks the other members for the cluster's choices" + members().stream()
+                            .filter(peer -> peer.presence() == Presence.ABSENT).map(peer -> "; " + peer.name() + " " + peer.reason())
+                            .collect(Collectors.joining())));
         }
         // Without a committed record, the member serves with the choices that it has kept.
         return trial.flatMap(MemberTrial::cleanup).or(() -> committed.flatMap(_ -> adoption.startObstacle()));

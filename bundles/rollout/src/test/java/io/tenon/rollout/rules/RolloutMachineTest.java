@@ -259,6 +259,42 @@ class RolloutMachineTest {
         assertEquals("8GiB", added.values().get(QUOTA));
     }
 
+    private SimulatedRolloutMember addRefusing() {
+        SimulatedRolloutMember added = cluster.add(TENON);
+        added.refusesPeers = true;
+        added.start();
+        return added;
+    }
+
+    @Test
+    void newMemberWaitsForChoicesThatItRefuses() {
+        end(cluster.set(m(1), QUOTA, "8GiB"));
+        SimulatedRolloutMember added = addRefusing();
+        cluster.runFor(10 * RolloutMachine.START_TIMEOUT_MILLIS);
+        assertTrue(added.machine.orElseThrow().startObstacle().orElseThrow().contains("--tenon-rollout=off"));
+        added.refusesPeers = false;
+        cluster.runUntil(() -> added.serves);
+        assertEquals("8GiB", added.values().get(QUOTA));
+    }
+
+    @Test
+    void refusingMemberServesIfThereIsNoChoice() {
+        end(cluster.set(m(1), PLUGIN, "bad-fails"));
+        SimulatedRolloutMember added = addRefusing();
+        cluster.runFor(2_000);
+        assertTrue(added.serves);
+    }
+
+    @Test
+    void refusingMemberServesWithItsKeptChoices() {
+        end(cluster.set(m(1), QUOTA, "8GiB"));
+        m(2).crash();
+        m(2).refusesPeers = true;
+        m(2).start();
+        cluster.runFor(2_000);
+        assertTrue(m(2).serves);
+    }
+
     @Test
     void silentMemberOfEtcdDoesNotHoldAStartForEver() {
         cluster = start(TENON, ETCD, ETCD);

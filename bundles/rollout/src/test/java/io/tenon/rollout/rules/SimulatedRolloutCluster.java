@@ -180,6 +180,11 @@ final class SimulatedRolloutCluster {
     private void ask(SimulatedRolloutMember member, RolloutMachine machine, SimulatedRolloutMember peer) {
         Optional<MemberReport> report = peer.published.filter(_ -> reaches(member, peer) && !member.losesAnswers);
         Presence presence = report.isPresent() ? Presence.PRESENT : peer.isForeign && reaches(member, peer) ? Presence.FOREIGN : Presence.ABSENT;
+        if (presence == Presence.PRESENT && (member.refusesPeers || peer.refusesPeers)) {
+            presence = Presence.REFUSING;
+            // Both the sender and the receiver remove the content.
+            report = report.map(MemberReport::statusOnly).map(MemberReport::statusOnly);
+        }
         member.inFlight.putIfAbsent(peer.id, new RolloutMachine.Answer(nowMillis, presence, presence == Presence.PRESENT ? "" : "is " + presence, report));
         if (random.nextDouble() >= delays) {
             machine.onAnswer(peer.id, member.inFlight.remove(peer.id));

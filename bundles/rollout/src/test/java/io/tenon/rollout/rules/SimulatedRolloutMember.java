@@ -47,6 +47,7 @@ final class SimulatedRolloutMember {
     Optional<MemberTask> task = Optional.empty();
     final Map<ChoiceSubject, String> temporary = new HashMap<>();
     final Map<Long, RolloutMachine.Answer> inFlight = new HashMap<>();
+    boolean refusesPeers;
     boolean isUp;
     boolean isCaughtUp;
     boolean serves;
