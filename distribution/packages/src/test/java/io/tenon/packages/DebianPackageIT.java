@@ -69,8 +69,8 @@ class DebianPackageIT {
         String before = mainPid();
         assertEquals("tenon 700", machine.ok("grep -q '\\.aot$' /proc/" + before + "/maps; stat -c '%U %a' /var/lib/tenon"));
         assertTrue(machine.ok("tenon shell -c status").contains("leader"));
-        // Earlier packages have left the variables readable by all.
-        assertEquals("root tenon 640", machine.ok(MODE_OF_VARIABLES + "; chgrp root /etc/default/tenon; chmod 644 /etc/default/tenon"));
+        // Earlier packages have left the variables readable by all, and an operator may have let the group root write them.
+        assertEquals("root tenon 640", machine.ok(MODE_OF_VARIABLES + "; chgrp root /etc/default/tenon; chmod 664 /etc/default/tenon"));
         assertEquals("util\nsnapshot\n--listen-peer-urls", machine.ok("""
                 . /usr/share/bash-completion/completions/tenon; set +e
                 offer() { COMP_WORDS=(tenon "$@") COMP_CWORD=$#; _tenon; echo ${COMPREPLY[*]}; }
