@@ -13,7 +13,7 @@ import java.util.function.LongPredicate;
  * questions. It may have the latest writes, and its own log may name it as the survivor. Thread-safe.
  */
 final class Askers {
-    /** A running member asks again within this time: a pause and a round. */
+    /** A running member asks again within this time: a pause and a round. {@link Surveyor} repeats the questions of a longer round. */
     static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(15);
     /** A new process has been asked by every running member after this time: a pause and a call. */
     static final Duration LISTEN_TIMEOUT = Duration.ofSeconds(10);

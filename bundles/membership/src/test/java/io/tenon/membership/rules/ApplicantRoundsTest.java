@@ -22,6 +22,7 @@ import io.tenon.spi.transport.PeerRequest;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -136,6 +137,26 @@ class ApplicantRoundsTest {
         runMember(2, CLUSTER, List.of());
         pass(100);
         assertEquals(Survey.CALL_TIMEOUT, lastLimit);
+    }
+
+    @Test
+    void memberWithHungPeersStillAsksOften() {
+        handshakes.put(url(3), Duration.ofDays(1));
+        Surveyor surveyor = new Surveyor(new Disk(1).surroundings());
+        List<Long> askedNanos = new ArrayList<>();
+        ports.put(url(2), (_, reply) -> {
+            askedNanos.add(nowNanos);
+            reply.refuse(Refusals.SERVER_STOPPED);
+        });
+        for (int seconds : List.of(5, 10, 20, 40)) {
+            surveyor.take(List.of(url(2), url(3)), new Survey.Question(101, Survey.Question.Role.MEMBER), _ -> { });
+            pass(seconds + 1);
+        }
+        askedNanos.add(nowNanos);
+        assertTrue(IntStream.range(1, askedNanos.size()).allMatch(at -> askedNanos.get(at) - askedNanos.get(at - 1) < Askers.LISTEN_TIMEOUT.toNanos()),
+                askedNanos::toString);
+        pass(60);
+        assertTrue(tasks.isEmpty());
     }
 
     @Test
