@@ -15,6 +15,7 @@ import io.tenon.offline.store.Engines;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
 import io.tenon.offline.store.StoredVersion;
+import io.tenon.runtime.member.bootstrap.StartRefusedException.CopiedDatabase;
 import io.tenon.spi.command.CommandException;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.storage.StorageEngine;
@@ -28,8 +29,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -198,8 +201,9 @@ public final class SnapshotCommand extends CommandGroup {
             Restoration restoration = new Restoration(target, flags(), progress);
             Optional<Path> member = SnapshotFile.memberWithOwnStore(file).filter(folder -> folder.endsWith("member") && Files.exists(folder.resolve("wal")));
             if (member.isEmpty()) {
-                Content content = Content.of(SnapshotFile.of(file), skipsHashCheck ? HashCheck.SKIPPED : HashCheck.REQUIRED, progress);
-                requireLastWrites();
+                SnapshotFile snapshot = SnapshotFile.of(file);
+                Content content = Content.of(snapshot, skipsHashCheck ? HashCheck.SKIPPED : HashCheck.REQUIRED, progress);
+                requireLastWrites(snapshot);
                 report(restoration, content, target, restoration.run(content, bump, filled));
                 return 0;
             }
@@ -212,12 +216,12 @@ public final class SnapshotCommand extends CommandGroup {
         }
 
         /**
-         * Refuses the store of the engine {@code bolt} if its log has later entries. Applying them would be wrong: the other members of the new cluster may be
-         * restored from copies of the file. The database of a member of etcd is restored as by etcdutl.
+         * Refuses the store of the engine {@code bolt} unless its log shows that it has all entries. Applying them would be wrong: the other members of the
+         * new cluster may be restored from copies of the file. A snapshot, and the database of a member of etcd, are restored as by etcdutl.
          */
-        private void requireLastWrites() throws CommandException {
+        private void requireLastWrites(SnapshotFile snapshot) throws CommandException {
             Path database = file.toAbsolutePath().normalize();
-            if (!database.endsWith(Path.of("member", "snap", "db"))) {
+            if (snapshot.hashed() || !database.endsWith(Path.of("member", "snap", "db"))) {
                 return;
             }
             MemberFolder folder = new MemberFolder(database.getParent().getParent().getParent(), Optional.empty());
@@ -227,8 +231,12 @@ public final class SnapshotCommand extends CommandGroup {
                     behind = MemberStore.read(folder, MemberStore::entriesBehind);
                 }
             } catch (IOException unusable) {
-                // As after a snapshot was copied to this path. The refused start of that member advises this command.
-                command.commandLine().getErr().println("Warning: only the file is restored, because it cannot be compared with a log: " + unusable.getMessage());
+                // The refused start of a member advises this command for a database that was copied to this path.
+                if (Stream.<Throwable>iterate(unusable, Objects::nonNull, Throwable::getCause).noneMatch(CopiedDatabase.class::isInstance)) {
+                    throw new CommandException(file + " may lack the last writes, and cannot be compared with the member's log: " + unusable.getMessage()
+                            + ". If the log is elsewhere, restore all members from the result of: tenon util snapshot save FILE --data-dir " + folder.root()
+                            + " --wal-dir WAL-DIR. To do without the log, copy the file to another place, and restore that copy");
+                }
             }
             if (behind > 0) {
                 throw new CommandException(file + " lacks the last " + behind + " entries of the member's log. Restore all members from the result of: "

@@ -14,6 +14,7 @@ import io.tenon.wire.etcdserverpb.Request;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -71,5 +72,29 @@ class KilledMemberTest {
         assertFalse(Files.exists(restored));
         assertEquals(hash, UtilResult.of("hashkv", killed).ok());
         UtilResult.of("snapshot", "restore", folder.resolve("live/member/snap/db"), "--skip-hash-check", "--data-dir", restored).ok();
+    }
+
+    private UtilResult restore(Path file, String target) {
+        return UtilResult.of("snapshot", "restore", file, "--skip-hash-check", "--data-dir", folder.resolve(target));
+    }
+
+    @Test
+    void databaseWhoseLogIsElsewhereIsNotRestoredInPlace() throws IOException {
+        kill("bolt");
+        Path database = killed.resolve("member/snap/db");
+        Path wal = Files.move(killed.resolve("member/wal"), folder.resolve("wal"));
+        UtilResult refused = restore(database, "refused");
+        assertTrue(refused.exit() == 1 && refused.err().contains("snapshot save FILE --data-dir " + killed + " --wal-dir"), refused.toString());
+        assertFalse(Files.exists(folder.resolve("refused")));
+        restore(Files.copy(database, folder.resolve("copy.db")), "of-copy").ok();
+
+        Path saved = folder.resolve("saved.db");
+        UtilResult.of("snapshot", "save", saved, "--data-dir", killed, "--wal-dir", wal).ok();
+        restore(Files.copy(saved, database, StandardCopyOption.REPLACE_EXISTING), "of-snapshot").ok();
+        assertEquals(hash, UtilResult.of("hashkv", folder.resolve("of-snapshot")).ok());
+
+        // The start of this member would advise the command.
+        Files.move(wal, killed.resolve("member/wal"));
+        restore(Files.copy(folder.resolve("of-copy/member/snap/db"), database, StandardCopyOption.REPLACE_EXISTING), "of-other-database").ok();
     }
 }

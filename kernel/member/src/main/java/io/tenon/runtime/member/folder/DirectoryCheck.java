@@ -177,8 +177,9 @@ final class DirectoryCheck {
     }
 
     private StartRefusedException copiedDatabase(Path database, String otherwise) {
-        return new StartRefusedException("the database " + database + " was put there without its log, and " + otherwise + ". To restore the cluster from "
-                + "the file, run on each member, with its --name, --initial-cluster and --initial-advertise-peer-urls: " + restore(database));
+        return new StartRefusedException.CopiedDatabase("the database " + database + " was put there without its log, and " + otherwise
+                + ". To restore the cluster from the file, run on each member, with its --name, --initial-cluster and --initial-advertise-peer-urls: "
+                + restore(database));
     }
 
     /** The reason why the entries of a log do not contain all data; empty if they do. */
