@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.config.Flags;
+import io.tenon.api.config.NodeConfig;
 import io.tenon.api.maintenance.DatabaseSnapshot;
 import io.tenon.backup.archive.Recovery;
 import io.tenon.bolt.BoltSource;
@@ -19,10 +21,13 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SnapshotFolderTest {
     private static final Instant NOON = Instant.parse("2026-01-02T12:00:00Z");
@@ -110,6 +115,29 @@ class SnapshotFolderTest {
         Files.copy(disks.resolve("one/snapshots"), Files.createDirectory(disks.resolve("copy")).resolve("snapshots"));
         sharedBy("copy").keep(1, sharedBy("copy").save(database(), NOON.plusSeconds(5)).time());
         assertEquals(List.of("default-20260102T120000Z.db", "default-20260102T120005Z.db"), names());
+    }
+
+    private SnapshotFolder advertising(String host, String peers) {
+        NodeConfig own = Flags.parse(Map.of("initial-advertise-peer-urls", "http://" + host + ":2380"));
+        // The bundle that declares this flag is not on the class path.
+        NodeConfig config = new NodeConfig(own.name(), disks, own.walDirectory(), own.urls(), own.bootstrap(), own.timing(), own.limits(), own.storage(),
+                own.compaction(), own.leases(), own.watches(), own.compat(), Map.of("tenon-peers", peers));
+        return new SnapshotFolder(path, "default", Optional.of(FolderMemory.of(config)), () -> false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.1,  dns:prod,    10.0.0.2,  dns:prod,    1",
+        "[fd00::1], dns:prod,    [fd00::2], dns:prod,    1",
+        "10.0.0.1,  file:/peers, 10.0.0.2,  file:/peers, 1",
+        "10.0.0.1,  dns:prod,    10.0.0.2,  dns:test,    2",
+        "m.prod,    file:/peers, m.test,    file:/peers, 2",
+        "10.0.0.1,  '',          10.0.0.2,  '',          2"})
+    void newAddressKeepsTheRecordOnlyInTheSameList(String host, String peers, String laterHost, String laterPeers, int files) throws IOException {
+        advertising(host, peers).save(database(), NOON);
+        SnapshotFolder later = advertising(laterHost, laterPeers);
+        later.keep(1, later.save(database(), NOON.plusSeconds(5)).time());
+        assertEquals(files, names().size());
     }
 
     @Test

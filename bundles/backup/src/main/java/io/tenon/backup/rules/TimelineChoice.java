@@ -36,10 +36,14 @@ public record TimelineChoice(BackupSettings settings, long clusterId, Outcome.Ex
         return inThisTarget(found.remembered()).equals(Optional.of(candidate.timeline()));
     }
 
-    /** The member has caught up after the listing, so a later head is not of its cluster. A copy leaves the timeline to its original. */
-    private boolean isForeign(Candidate candidate) {
+    /**
+     * The member has caught up after the listing, so a later head is not of its cluster. A copy leaves the timeline to its original. A member whose peer is on
+     * that timeline has only moved inside its cluster ({@code moved-member.txt}).
+     */
+    private boolean isForeign(Candidate candidate, Predicate<Timeline.Name> isUsedByPeer) {
         return candidate.match() == Match.DIFFERENT || candidate.match() == Match.LATER || left.equals(Optional.of(candidate.timeline()))
-                || found.remembered().filter(Remembered::mayBeCopy).map(Remembered::timeline).equals(Optional.of(candidate.timeline()));
+                || found.remembered().filter(Remembered::mayBeCopy).map(Remembered::timeline).equals(Optional.of(candidate.timeline()))
+                && !isUsedByPeer.test(candidate.timeline());
     }
 
     /** @param isUsedByPeer whether another member of this cluster says that it is on a timeline */
@@ -64,9 +68,9 @@ public record TimelineChoice(BackupSettings settings, long clusterId, Outcome.Ex
         boolean mayBeOlder = found.remembered().filter(Remembered::mayBeCopy).isEmpty();
         for (Candidate candidate : found.candidates()) {
             if (isRemembered(candidate)) {
-                return Optional.of(candidate).filter(_ -> !isForeign(candidate));
+                return Optional.of(candidate).filter(_ -> !isForeign(candidate, isUsedByPeer));
             }
-            if (isForeign(candidate)) {
+            if (isForeign(candidate, isUsedByPeer)) {
                 continue;
             }
             if (mayBeOlder && candidate.match() == Match.PROVEN || isUsedByPeer.test(candidate.timeline())) {
