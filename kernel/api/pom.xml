@@ -85,6 +85,7 @@
               <include>io.tenon.api.config.BadFlagException</include>
               <include>io.tenon.api.config.Compat</include>
               <include>io.tenon.api.config.LiveFlag</include>
+              <include>io.tenon.api.config.NameList</include>
               <include>io.tenon.api.config.NodeConfig</include>
               <include>io.tenon.api.consensus.ConfChange</include>
               <include>io.tenon.api.consensus.ConfState</include>

@@ -40,7 +40,7 @@ class KeyWordsTest {
         Random random = new Random(1);
         List<String> parts = Stream.concat(IntStream.range(0, 128).filter(one -> !Character.isLetterOrDigit(one)).mapToObj(Character::toString),
                 Stream.of("\\", "\\", "x20", "x41", "a", "a", "/*/", "ä", "\u3000")).toList();
-        try (CommandSession session = processor.createSession(InputStream.nullInputStream(), OutputStream.nullOutputStream(), System.err)) {
+        try (CommandSession session = processor.createSession(InputStream.nullInputStream(), OutputStream.nullOutputStream(), OutputStream.nullOutputStream())) {
             for (int round = 0; round < 2_000; round++) {
                 ByteString key = ByteString.copyFromUtf8(random.ints(1 + random.nextInt(4), 0, parts.size()).mapToObj(parts::get).collect(joining()));
                 String word = KeyPattern.word(key);
