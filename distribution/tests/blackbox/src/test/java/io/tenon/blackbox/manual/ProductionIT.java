@@ -90,6 +90,7 @@ class ProductionIT {
         assertTrue(terminal.attempt(workstation, "etcdctl put full yes").output().contains("database space exceeded"));
         terminal.run(workstation, page.take("NOSPACE: the store is full"));
         Await.value("a put after the alarm", () -> terminal.attempt(workstation, "etcdctl put full no"), result -> result.exitCode() == 0);
+        terminal.run(workstation, page.take("NOSPACE: the store is full"));
         terminal.run(host(1), page.take("NOSPACE: the store is full"));
         terminal.run(host(1), page.take("CORRUPT: members differ"));
     }
