@@ -111,7 +111,7 @@ final class BackupKeys implements Closeable {
     /** Visits all rows up to a revision, in their order. */
     static void replay(Path path, long lastRevision, HistoryArchive.Rows rows) throws IOException {
         open(path, file -> {
-            file.scan(BUCKET, new byte[0], RowKeys.first(lastRevision + 1), (row, value) -> {
+            file.scan(BUCKET, new byte[0], endRow(lastRevision), (row, value) -> {
                 KeyValue version = parse(value);
                 if (RowKeys.isTombstone(row)) {
                     rows.onDeletion(RowKeys.uncheckedMain(row), version.getKey());
@@ -126,7 +126,12 @@ final class BackupKeys implements Closeable {
 
     /** The keys with a prefix whose newest version up to a revision is wanted. */
     static RowChoice newest(ByteString prefix, long lastRevision, Predicate<KeyValue> wanted) {
-        return file -> newest(file, prefix, lastRevision == Long.MAX_VALUE ? new byte[0] : RowKeys.first(lastRevision + 1), wanted);
+        return file -> newest(file, prefix, endRow(lastRevision), wanted);
+    }
+
+    /** Where a scan up to a revision ends. The largest revision means all rows. */
+    private static byte[] endRow(long lastRevision) {
+        return lastRevision == Long.MAX_VALUE ? new byte[0] : RowKeys.first(lastRevision + 1);
     }
 
     private static Map<ByteString, byte[]> newest(BoltFile file, ByteString prefix, byte[] endRow, Predicate<KeyValue> wanted) throws IOException {

@@ -37,10 +37,10 @@ final class ClusterPurge {
     /**
      * The member on which this bundle runs.
      *
-     * @param storesFolder    has the stores that a start has set aside
+     * @param dataDirectory   absolute; has the stores that the member has set aside
      * @param isBackupStopped whether flags ask for a backup or for snapshots, which cannot be searched because their bundle does not run
      */
-    record Member(String name, Path storesFolder, CatchUp catchUp, Supplier<Optional<HistoryArchive>> archive, Supplier<ScheduledSnapshots.Listing> snapshots,
+    record Member(String name, Path dataDirectory, CatchUp catchUp, Supplier<Optional<HistoryArchive>> archive, Supplier<ScheduledSnapshots.Listing> snapshots,
                   Supplier<Optional<PreviousStore>> previousStore, BooleanSupplier isBackupStopped) {
     }
 
@@ -100,7 +100,8 @@ final class ClusterPurge {
         member.previousStore.get().ifPresent(store -> copies.add(Source.TRIAL, "an engine is on trial, and the previous store in " + store.folder()
                 + " may have such values", "end the trial with 'storage accept' or 'storage revert'"));
         try {
-            copies.listDisplaced(member.storesFolder());
+            copies.listDisplaced(member.dataDirectory());
+            copies.searchImported(member.dataDirectory());
         } catch (IOException failure) {
             throw incomplete(failure);
         }

@@ -119,7 +119,7 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
         gapAge = Collections.max(List.of(MIN_GAP_AGE, config.duration("tenon-recycle-bin-age")));
         Interpretation interpretation = new Interpretation(this::interpreter, history, node::read);
         recorder = new RecorderThread(host, () -> RecorderThread.open(interpretation, node, config));
-        purge = new ClusterPurge(new ClusterPurge.Member(config.name(), folder.toAbsolutePath().getParent(), this::awaitDeletions,
+        purge = new ClusterPurge(new ClusterPurge.Member(config.name(), config.dataDirectory().toAbsolutePath(), this::awaitDeletions,
                 this::archive, this::snapshotsForRestore, swaps::previous, () -> archives.isEmpty() && ClusterPurge.asksForBackup(config.flags())),
                 recorder, new PeerPurges(self, book, peerCalls, links));
         purgeEndpoint = new PurgeEndpoint(self, purge::runForPeer);

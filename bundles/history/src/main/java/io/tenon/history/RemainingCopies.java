@@ -2,6 +2,7 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.RefusedException;
+import io.tenon.api.config.ManagedDirectory;
 import io.tenon.api.history.PurgeResult.Remainder;
 import io.tenon.api.history.PurgeResult.Source;
 import io.tenon.history.ScheduledSnapshots.Saved;
@@ -95,8 +96,12 @@ final class RemainingCopies {
         if (target instanceof PurgeTarget.Line line && saved.isOwn() && saved.firstRevision() >= line.lastRevision()) {
             return false;
         }
+        return hasPurged(saved.file(), saved.lastRevision());
+    }
+
+    private boolean hasPurged(Path database, long lastRevision) throws IOException {
         boolean[] isFound = {false};
-        BackupKeys.replay(saved.file(), saved.lastRevision(), new HistoryArchive.Rows() {
+        BackupKeys.replay(database, lastRevision, new HistoryArchive.Rows() {
             @Override
             public void onPut(long revision, ByteString key, Supplier<KeyValue> version) {
                 isFound[0] = isFound[0] || target.mayHave(key) && isPurged(version.get());
@@ -111,9 +116,40 @@ final class RemainingCopies {
     }
 
     /** Such a folder may have the store of any engine, so it counts without being read. */
-    void listDisplaced(Path folder) throws IOException {
+    void listDisplaced(Path dataDirectory) throws IOException {
+        Path folder = dataDirectory.resolve(HistoryKeeper.FOLDER).getParent();
         try (DirectoryStream<Path> stores = Files.newDirectoryStream(folder, HistoryKeeper.DISPLACED_PREFIX + "*")) {
-            stores.forEach(store -> add(Source.DISPLACED, "the earlier store and recycle bin in " + store + " may have such values", "remove that folder"));
+            stores.forEach(this::addDisplaced);
+        }
+        new ManagedDirectory(dataDirectory).removedData().ifPresent(this::addDisplaced);
+    }
+
+    private void addDisplaced(Path folder) {
+        add(Source.DISPLACED, "the earlier store and recycle bin in " + folder + " may have such values", "remove that folder");
+    }
+
+    /** The first start on a directory of etcd, or on a restored one, keeps the original database. {@code recover} and {@code restore --from} read it. */
+    void searchImported(Path dataDirectory) throws IOException, InterruptedException {
+        Path folder = dataDirectory.resolve("member/snap");
+        if (Files.notExists(folder)) {
+            return;
+        }
+        try (DirectoryStream<Path> databases = Files.newDirectoryStream(folder, "*.imported")) {
+            for (Path database : databases) {
+                searchDatabase(database);
+            }
+        }
+    }
+
+    private void searchDatabase(Path database) throws InterruptedException {
+        progress.accept("searching " + database);
+        try {
+            if (hasPurged(database, Long.MAX_VALUE)) {
+                add(Source.DISPLACED, "the earlier database " + database + " has such values", "remove that file");
+            }
+        } catch (IOException | RefusedException unreadable) {
+            checkInterrupt();
+            add(Source.DISPLACED, "the earlier database " + database + " cannot be searched (" + unreadable.getMessage() + ")", "remove that file");
         }
     }
 

@@ -68,7 +68,7 @@ class ClusterPurgeTest {
 
     private final class Node {
         final RecordedMember files;
-        final Path stores;
+        final Path data;
         final RecorderThread thread;
         final ClusterPurge purge;
         final PurgeEndpoint endpoint;
@@ -79,8 +79,8 @@ class ClusterPurgeTest {
         Map<String, String> flagsOfStoppedBackup = Map.of("tenon-backup-url", "", "tenon-snapshot-every", "0s");
 
         Node(String name, long id) throws IOException {
-            stores = folder.resolve(name);
-            files = new RecordedMember(Files.createDirectories(stores.resolve("history")));
+            data = folder.resolve(name);
+            files = new RecordedMember(Files.createDirectories(data.resolve("member/tenon/history")));
             thread = new RecorderThread(fake(LoopHost.class, (_, _, arguments) -> {
                 Thread.startVirtualThread((Runnable) arguments[1]);
                 return null;
@@ -89,7 +89,7 @@ class ClusterPurgeTest {
             var page = new PeerBook.Page(List.of(new PeerAddress(1, List.of()), new PeerAddress(2, List.of(URI.create("http://second")))), Set.of());
             var peers = new PeerPurges(self, fake(PeerBook.class, (_, _, _) -> page), (_, request, _, reply) -> port.accept(request, reply),
                     fake(PeerLinks.class, (_, _, _) -> Optional.of(new PeerVersion(program, 3, 5))));
-            purge = new ClusterPurge(new ClusterPurge.Member(name, stores, () -> catchUp.await(), () -> archive, () -> new Listing(snapshots, List.of()),
+            purge = new ClusterPurge(new ClusterPurge.Member(name, data, () -> catchUp.await(), () -> archive, () -> new Listing(snapshots, List.of()),
                     () -> previous, () -> ClusterPurge.asksForBackup(flagsOfStoppedBackup)), thread, peers);
             endpoint = new PurgeEndpoint(self, purge::runForPeer);
         }
@@ -200,8 +200,25 @@ class ClusterPurgeTest {
         second.catchUp = () -> Optional.of("no quorum");
         second.files.delete("hunter4", "/app/token");
         second.previous = Optional.of(new PreviousStore("mvstore", folder, Duration.ZERO, 0));
-        Files.createDirectory(second.stores.resolve("displaced-1"));
+        Files.createDirectory(second.data.resolve("member/tenon/displaced-1"));
         assertEquals(List.of("second MEMBER", "second HISTORY", "second TRIAL", "second DISPLACED"), remaining(TOKEN));
+    }
+
+    @Test
+    void importedDatabaseCountsOnlyIfItHasAnEarlierValue() throws InterruptedException, IOException {
+        Path imported = Files.move(snapshot("/other/a", "hunter2").file(), Files.createDirectory(second.data.resolve("member/snap")).resolve("db.imported"));
+        assertEquals(List.of(), remaining(TOKEN));
+        Files.write(imported, Files.readAllBytes(snapshot("/app/token", "hunter2").file()));
+        assertEquals(List.of("second DISPLACED"), remaining(TOKEN));
+        assertEquals("the earlier database " + imported + " has such values", purge(TOKEN, Mode.WRITE).remaining().getFirst().reason());
+        Files.writeString(imported, "damaged");
+        assertEquals(List.of("second DISPLACED"), remaining(TOKEN));
+    }
+
+    @Test
+    void dataFromBeforeARemovalAreNamed() throws InterruptedException, IOException {
+        Files.createDirectory(second.data.resolve("member.removed-7"));
+        assertEquals(List.of("second DISPLACED"), remaining(TOKEN));
     }
 
     @Test

@@ -25,7 +25,7 @@ public record PurgeResult(long values, long bytes, long records, long notCompact
         BACKUP,
         /** Scheduled snapshots. */
         SNAPSHOT,
-        /** A store that a start has set aside, with its recycle bin. */
+        /** A store that the member has set aside, with its recycle bin, or the database that it has imported. */
         DISPLACED,
         /** The store that is kept during the trial of an engine. */
         TRIAL
