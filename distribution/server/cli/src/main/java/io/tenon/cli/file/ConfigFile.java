@@ -1,5 +1,7 @@
 package io.tenon.cli.file;
 
+import io.tenon.api.config.BundleFlags.Trait;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.FileKey;
 import io.tenon.api.config.Flag;
 import io.tenon.api.config.FlagKind;
@@ -130,7 +132,11 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
                 return;
             }
             Optional<String> value = new FileValue(new FileLocation(file, entry.line()), flag.get(), entry.key()).read(entry.value());
-            if (value.isPresent() && flags.put(flag.get().name(), value.get()) != null) {
+            if (value.isPresent() && flags.put(flag.get().name(), value.get()) instanceof String earlier) {
+                if (!earlier.equals(value.get()) && DeclaredFlags.has(flag.get().name(), Trait.PROTECTS)) {
+                    throw new FileLocation(file, entry.line()).refuse(entry.key() + ": has another value in line " + lines.get(flag.get().name())
+                            + ", whose protection would be ignored; keep one line, and put commas between the items of a list");
+                }
                 notice(() -> line("key comes twice in the configuration file, the last one counts", entry));
             }
             value.ifPresent(_ -> lines.put(flag.get().name(), entry.line()));

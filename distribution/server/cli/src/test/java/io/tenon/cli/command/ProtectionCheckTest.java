@@ -110,6 +110,15 @@ class ProtectionCheckTest {
         assertTrue(error.startsWith("the " + origin) && error.contains("--" + flag + " ") && error.contains(FileKey.of(flag).toString()), error);
     }
 
+    @Test
+    void protectionWithTwoValuesEndsTheStart() throws IOException {
+        String error = refusal("file tenon-protect: /app/\nname: a\ntenon-protect: /jobs/");
+        assertTrue(error.contains("line 3: tenon-protect: has another value in line 1"), error);
+        for (String harmless : List.of("tenon-protect: /app/\ntenon-protect: /app/", "<<: {tenon-protect: /app/}\ntenon-protect: /jobs/", "name: a\nname: b")) {
+            assertInstanceOf(Start.class, decide("file " + harmless), harmless);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"ETCD_CLIENT_PATH=/a", "ETCD_PEER_CLIENT_CERT_PATH=/a", "ETCD_PEER_CLIENT_PATH=/a", "ETCD_CERT_AUTHS=/a", "ETCD_AUTH_TLS=/a",
         "ETCD_CLIENT_OAUTH=https://login.test", "ETCD_ENABLE_OAUTH=github", "ETCD_ALLOW_NONE_AUTHENTICATIONS=some", "file peer-client-cert-path: /a"})
