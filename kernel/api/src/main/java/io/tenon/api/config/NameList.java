@@ -26,6 +26,7 @@ public final class NameList {
     private static final String LETTER = "[\\p{L}\\p{M}\\p{N}]";
     /** One element of a name. The group is the byte of an escape. */
     private static final Pattern ELEMENT = Pattern.compile(LETTER + "(?:[ \\u200c\\u200d](?=" + LETTER + "))?|[/._\\-:@+~%=]|\\\\x(\\p{XDigit}{2})");
+    private static final Pattern SEPARATOR = Pattern.compile("[:+]/");
 
     private NameList() {
     }
@@ -45,13 +46,17 @@ public final class NameList {
     }
 
     /**
-     * Reads one prefix. Only a path may have a space, because other words with a space between them are probably two prefixes.
+     * Reads one prefix. Only a path may have a space, and no colon or plus stands before a slash: such a text is probably two prefixes.
      *
      * @throws BadFlagException the text is outside the grammar
      */
     public static String prefix(String flag, String text) {
         if (!text.startsWith("/") && text.contains(" ")) {
             throw unexpected(flag, text, ' ');
+        }
+        Matcher separator = SEPARATOR.matcher(text);
+        if (separator.find()) {
+            throw unexpected(flag, text, text.charAt(separator.start()));
         }
         return name(flag, text);
     }

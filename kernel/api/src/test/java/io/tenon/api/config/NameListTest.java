@@ -24,7 +24,7 @@ class NameListTest {
     @ParameterizedTest
     @ValueSource(strings = {"/a/，/b/", "/a/、/b/", "/a/،/b/", "/a/|/b/", "/a/;/b/", "/a/ /b/", "/a/\n/b/", "/a/\t/b/", "a b", "/a/ and /b/", "# old /a/",
         "/a/ // old", "/a/\u00a0", "\u200b/a/", "/a/\u200c", "／a／", "“/a/”", "`/a/`", "[/a/]", "{/a/}", "${PREFIX}", "</a/>", "/a/*", "/a?", "^/a/", "- /a/",
-        "\\a\\", "/a/\\x2", "/a/\\xff"})
+        "\\a\\", "/a/\\x2", "/a/\\xff", "/a/:/b/", "/a+/b"})
     void textOutsideTheGrammarIsRefused(String value) {
         assertEquals("--flag: ", refusal(value).substring(0, "--flag: ".length()));
     }

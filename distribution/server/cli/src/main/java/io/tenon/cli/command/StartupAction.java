@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The action that the command line and the environment request. */
@@ -43,8 +44,9 @@ public sealed interface StartupAction {
      *
      * @param notices        to log once logging is set up
      * @param versionFixedBy the setting that names the version of etcd; without one the node follows its cluster
+     * @param placement      adds the line of the configuration file to a later refusal
      */
-    record Start(NodeConfig config, List<LogLine> notices, Optional<String> versionFixedBy) implements StartupAction {
+    record Start(NodeConfig config, List<LogLine> notices, Optional<String> versionFixedBy, UnaryOperator<LogLine> placement) implements StartupAction {
 
         /**
          * The first start of a member whose version nothing fixes. A joining member takes the version of its cluster. If the lookup gets no answer, the node
@@ -67,7 +69,7 @@ public sealed interface StartupAction {
         }
 
         Start with(LogLine notice) {
-            return new Start(config, joined(notices, List.of(notice)), versionFixedBy);
+            return new Start(config, joined(notices, List.of(notice)), versionFixedBy, placement);
         }
     }
 
@@ -99,7 +101,7 @@ public sealed interface StartupAction {
             try {
                 bundles.check(start.config());
             } catch (BadFlagException | IOException e) {
-                return new Refuse(start.notices(), LogLine.unverified(e.getMessage()));
+                return new Refuse(start.notices(), start.placement().apply(LogLine.unverified(e.getMessage())));
             }
         } else if (this instanceof Print print && print.err().startsWith(CommandLine.UNDEFINED)) {
             return misuse(String.join("\n", Stream.concat(print.err().lines().limit(1), bundles.unusedJars().stream()).toList()));
@@ -181,7 +183,7 @@ public sealed interface StartupAction {
         given.forEach((name, value) -> ignored.add(new IgnoredSetting("the flag --" + name, name, value)));
         ignored.addAll(ProtectionCheck.variables(environment, _ -> true));
         return switch (withEnvironment(flags, own, ignored, data)) {
-            case Start start -> new Start(start.config(), joined(notices, start.notices()), start.versionFixedBy());
+            case Start start -> new Start(start.config(), joined(notices, start.notices()), start.versionFixedBy(), reason -> placed(reason, path, file));
             case Refuse refuse -> new Refuse(joined(notices, refuse.notices()), placed(refuse.reason(), path, file));
             // Errors of the command line show its usage, which does not help with a file.
             case Print speak -> new Refuse(notices, placed(LogLine.unverified(speak.err().lines().findFirst().orElse("")), path, file));
@@ -224,7 +226,7 @@ public sealed interface StartupAction {
             asGiven.notices().forEach(notice -> notices.add(line(notice)));
             asGiven.check();
             TakeoverEngine.complete(flags, Flags.parse(flags).dataDirectory());
-            return new Start(Flags.parse(flags), notices, new CompatFlag(given, environment).setting());
+            return new Start(Flags.parse(flags), notices, new CompatFlag(given, environment).setting(), UnaryOperator.identity());
         } catch (BadFlagException e) {
             return e.reason() == Reason.REFUSED ? new Refuse(notices, LogLine.unverified(e.getMessage())) : misuse(e.getMessage());
         }

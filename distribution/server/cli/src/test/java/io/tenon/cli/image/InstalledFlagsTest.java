@@ -2,15 +2,19 @@ package io.tenon.cli.image;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.BundleFlags;
+import io.tenon.api.config.DataVersions;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.BundleName;
+import io.tenon.cli.command.BuildInfo;
+import io.tenon.cli.command.StartupAction;
 import io.tenon.spi.node.FlagCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
@@ -77,6 +82,17 @@ class InstalledFlagsTest {
         assertEquals("--mail-server needs the bundle mail, whose jar is neither below bundles/ nor in deploy/",
                 assertThrows(BadFlagException.class, () -> installed.check(Flags.parse(Map.of("mail-server", "a")))).getMessage());
         assertEquals(Map.of("mail-from", "mail"), InstalledFlags.withoutEffect(Flags.parse(Map.of("mail-from", "a")), List.of()));
+    }
+
+    @Test
+    void refusalByABundleNamesTheLineOfTheFile() throws IOException {
+        keepCopy();
+        InstalledFlags installed = InstalledFlags.declare(home);
+        Path file = Files.writeString(home.resolve("tenon.yml"), "data-dir: " + home.resolve("data") + "\nmail-server: a\n");
+        StartupAction action = StartupAction.of(List.of("--config-file=" + file), Map.of(), new BuildInfo("0.1.0", "abc"),
+                _ -> new DataVersions(Optional.empty(), Optional.empty(), Optional.empty()));
+        assertInstanceOf(StartupAction.Start.class, action);
+        assertEquals("2", assertInstanceOf(StartupAction.Refuse.class, action.checkedBy(installed)).reason().fields().get("line"));
     }
 
     @Test
