@@ -54,6 +54,8 @@ final class RaftLoop implements Loop {
     private static final Set<ElectionRule> HARMLESS = Set.of(ElectionRule.POLL_BEFORE_CAMPAIGN, ElectionRule.PROTECT_LIVE_LEADER);
     /** At least this much is left of the first election timeout, so that an existing leader is heard before it ends. */
     private static final int TICKS_FOR_A_HEARTBEAT = 2;
+    /** The backlog stays limited during a shorter stall. An apply loop that is merely behind reports such stalls all the time. */
+    private static final Duration MAX_LIMITED_STALL = Duration.ofSeconds(2);
     private static final Logger LOG = LoggerFactory.getLogger(RaftLoop.class);
 
     private final CommitSink sink;
@@ -220,7 +222,8 @@ final class RaftLoop implements Loop {
     private void limitBacklog() {
         long bytes = backlog.bytesAt(status.commit(), core.applied());
         long maxBytes = sink.maxBacklogBytes();
-        boolean isLimited = bytes > maxBytes && !status.isLeader() && peers.forwardingTo(status.leader()) == Forwarding.WITHOUT_TERM && sink.stall().isEmpty();
+        boolean isLimited = bytes > maxBytes && !status.isLeader() && peers.forwardingTo(status.leader()) == Forwarding.WITHOUT_TERM
+                && sink.stall().filter(stall -> stall.duration().compareTo(MAX_LIMITED_STALL) > 0).isEmpty();
         inboxes.unsaved.followBacklog(bytes, isLimited ? maxBytes : Long.MAX_VALUE);
     }
 

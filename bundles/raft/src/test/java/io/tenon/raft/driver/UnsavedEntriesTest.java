@@ -10,11 +10,14 @@ import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.consensus.Stall;
 import io.tenon.api.memory.HeapAccount;
 import io.tenon.api.memory.HeapBudget;
 import io.tenon.api.memory.HeapCounter;
 import io.tenon.spi.consensus.MessageSink.Forwarding;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The heap for entries that peers send. */
@@ -72,6 +75,13 @@ class UnsavedEntriesTest {
         driver.receive(new Message(MessageType.HEARTBEAT, DriverHarness.SELF, 2, 1, 0, 0, List.of(), 3, Snapshot.EMPTY, false, 0, ByteString.EMPTY));
         driverHarness.settle();
         assertFalse(driver.receive(appendAfter(3, data)));
+        driverHarness.stall = Optional.of(new Stall(Stall.Cause.APPLY_LOOP, Duration.ofMillis(200)));
+        driverHarness.tick();
+        assertFalse(driver.receive(appendAfter(3, data)), "a slow step of the apply loop does not lift the limit");
+        driverHarness.stall = Optional.of(new Stall(Stall.Cause.APPLY_LOOP, Duration.ofSeconds(3)));
+        driverHarness.tick();
+        assertTrue(driver.receive(appendAfter(3, data)), "a stalled member lets its leader commit");
+        driverHarness.stall = Optional.empty();
         driverHarness.forwarding = Forwarding.WITH_TERM;
         driverHarness.tick();
         assertTrue(driver.receive(appendAfter(3, data)), "a leader of Tenon is not slowed down");
