@@ -57,6 +57,8 @@ final class DeletionRecorder implements Closeable {
     private Optional<Gap> gap = Optional.empty();
     /** The bin has the values up to this revision. */
     private long savedRevision;
+    /** The last news were late, and no revision has a time yet. The members of a new cluster get their first news live. */
+    private boolean isJoining;
     /** Deletions up to this revision are recorded, or are among the missed revisions. */
     private long recordedRevision;
     /** True until the first saving. That may repeat a compaction which had removed some rows before a crash. */
@@ -126,6 +128,7 @@ final class DeletionRecorder implements Closeable {
         long known = recordedRevision;
         boolean late = news.timing() == HistoryKeeper.Timing.UNKNOWN;
         singles.add(news);
+        isJoining = late && times.lastRevision() == 0;
         skipCompactionsBeforeJoining();
         if (news.completeAfter() > known || late) {
             times.pause(); // revisions were missed or come late, for example by a snapshot
@@ -152,11 +155,11 @@ final class DeletionRecorder implements Closeable {
     }
 
     /**
-     * A new member may get the whole log, with values that the others have purged. So it saves nothing of the compactions that it has applied when it first
-     * catches up, which is when the first revision gets a time.
+     * A new member may get the whole log, with values that the others have purged. So it saves nothing of the compactions that it applies while it first
+     * catches up.
      */
     private void skipCompactionsBeforeJoining() {
-        if (times.lastRevision() == 0) {
+        if (isJoining) {
             savedRevision = Math.max(savedRevision, history.compactRevision());
         }
     }

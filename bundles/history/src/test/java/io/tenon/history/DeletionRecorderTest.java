@@ -382,6 +382,19 @@ class DeletionRecorderTest {
     }
 
     @Test
+    void newClusterSavesTheValuesOfItsFirstCompaction() throws IOException {
+        history.add(3, 0, "/app/first", 0);
+        RecycleBin bin = bin();
+        try (DeletionRecorder recorder = recorder(bin)) {
+            history.waitingCompaction = 4;
+            recorder.record(new News(1, 4, List.of(deletion(3, 1, "/app/first", "/app/first")), Timing.LIVE), 100);
+            recorder.save(4);
+            history.readable = 5;
+            assertEquals(List.of("3 /app/first"), keys(new DeletedValues(history, bin, 1, 4)));
+        }
+    }
+
+    @Test
     void revisionsThatASnapshotHasSkippedStayAGap() throws IOException {
         try (DeletionRecorder recorder = recorder(bin())) {
             recorder.record(new News(1, 4, List.of(), Timing.LIVE), 100);
