@@ -132,8 +132,9 @@ public record ConfigFile(Map<String, String> flags, Map<String, Integer> lines, 
                 return;
             }
             Optional<String> value = new FileValue(new FileLocation(file, entry.line()), flag.get(), entry.key()).read(entry.value());
-            if (value.isPresent() && flags.put(flag.get().name(), value.get()) instanceof String earlier) {
-                if (!earlier.equals(value.get()) && DeclaredFlags.has(flag.get().name(), Trait.PROTECTS)) {
+            Optional<String> earlier = value.map(text -> flags.put(flag.get().name(), text));
+            if (earlier.isPresent()) {
+                if (!earlier.equals(value) && DeclaredFlags.has(flag.get().name(), Trait.PROTECTS)) {
                     throw new FileLocation(file, entry.line()).refuse(entry.key() + ": has another value in line " + lines.get(flag.get().name())
                             + ", whose protection would be ignored; keep one line, and put commas between the items of a list");
                 }
