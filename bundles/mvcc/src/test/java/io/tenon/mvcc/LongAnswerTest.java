@@ -282,11 +282,16 @@ class LongAnswerTest {
     }
 
     @Test
-    void unreadAnswerLosesItsList() {
+    void onlyAnUnreadAnswerLosesItsList() {
         fill();
         Client<TxnResponse> client = ask(reply -> node.mvcc.txn(TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(5,
                 RequestOp.newBuilder().setRequestRange(ALL).build())).build(), MvccNode.CALLER, reply));
         client.takeOne();
+        node.memory.reclaim();
+        node.memory.lists().reclaim();
+        assertEquals(Optional.empty(), client.refusal, "the client has read everything, and waits for the member");
+        client.answer.orElseThrow().next(client);
+        node.workers.runAll();
         node.memory.lists().reclaim();
         assertEquals(StatusCode.RESOURCE_EXHAUSTED, client.refusal.orElseThrow().code());
         assertEquals(0, node.memory.lists().takenBytes());

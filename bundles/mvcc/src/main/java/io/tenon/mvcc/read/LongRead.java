@@ -231,15 +231,19 @@ public final class LongRead {
                 if (reading) {
                     listMemory.touch();
                 } else {
-                    giveUp();
+                    onIdle();
                 }
             });
         }
 
-        /** Ends the answer: the client does not read it, and others wait for the memory. */
-        private void giveUp() {
-            close();
-            last.ifPresent(taker -> taker.failed(NOT_TAKEN));
+        /** Others wait for the memory. The answer ends only if its client has a piece to read: otherwise it waits for its turn in a queue of this member. */
+        private void onIdle() {
+            if (untaken.isEmpty()) {
+                touch();
+            } else {
+                close();
+                last.ifPresent(taker -> taker.failed(NOT_TAKEN));
+            }
         }
 
         @Override
@@ -315,9 +319,9 @@ public final class LongRead {
                 taker.failed(forClient(refusal));
             });
             if (isOfWrite) {
-                memory.takeFirst(rows.pieceBytes(wanted), this::giveUp, onShare);
+                memory.takeFirst(rows.pieceBytes(wanted), this::onIdle, onShare);
             } else {
-                memory.take(rows.pieceBytes(wanted), this::giveUp, onShare);
+                memory.take(rows.pieceBytes(wanted), this::onIdle, onShare);
             }
         }
 
@@ -337,7 +341,7 @@ public final class LongRead {
             for (int next = wanted + 1; next < rows.pieces() && shares.size() < MAX_PIECES_IN_TURN; next++) {
                 bytes += rows.pieceBytes(next);
                 boolean isFree = bytes <= TURN_BYTES && memory.takenBytes() + rows.pieceBytes(next) <= maxTakenBytes;
-                Optional<Share> more = isFree ? memory.tryTake(rows.pieceBytes(next), this::giveUp) : Optional.empty();
+                Optional<Share> more = isFree ? memory.tryTake(rows.pieceBytes(next), this::onIdle) : Optional.empty();
                 if (more.isEmpty()) {
                     break;
                 }
@@ -362,7 +366,11 @@ public final class LongRead {
             if (oldest != null) {
                 oldest.ifPresent(Share::release);
             }
-            // A piece that was read ahead has waited before it was sent, which is not the client's fault.
+            touch();
+        }
+
+        /** A piece that was read ahead has waited before it was sent, which is not the client's fault. */
+        private void touch() {
             untaken.forEach(share -> share.ifPresent(Share::touch));
             readAhead.forEach(read -> read.share.touch());
             cacheBudget.touch();
