@@ -82,8 +82,11 @@ class NewBundleIT {
             Await.value("the API serves again", () -> send("GET", "/api/public/a", ""), "200 hello"::equals);
             first.stop();
         }
-        // This folder deploy is not the installation's, so the engine comes from the copy in the data directory.
-        CommandResult.of(TENON, "util", "hashkv", folder.resolve("m0").toString()).ok();
+        // This folder deploy is not the installation's, and the copies in the data directory run only if their folder is named.
+        List<String> hash = List.of(TENON, "util", "hashkv", folder.resolve("m0").toString());
+        String refusal = CommandResult.of(hash, Map.of(), "").output();
+        assertTrue(refusal.contains("is not run from the data directory"), refusal);
+        CommandResult.of(hash, Map.of("TENON_UTIL_OPTS", "-Dtenon.deploy.folder=" + folder.resolve("m0/member/tenon/bundles")), "").ok();
     }
 
     @Test

@@ -34,7 +34,7 @@ public final class Engines {
         return find(id, Optional.empty());
     }
 
-    /** As {@link #of(String)}, but the trusted jars that this member has kept count too. */
+    /** As {@link #of(String)}, but without the jars that have failed in this member. A message names the jars that only its data directory has. */
     public static StorageEngine of(String id, MemberFolder member) throws CommandException {
         return find(id, Optional.of(member));
     }
@@ -54,15 +54,18 @@ public final class Engines {
         Optional<StorageEngine> shipped = shipped(id);
         List<String> problems = new ArrayList<>();
         try {
-            PlannedJars jars = PlannedJars.read(home, member, id);
+            PlannedJars jars = PlannedJars.read(home, member);
             // Only another version of its own bundle replaces a shipped engine.
             List<BundleJar> candidates = shipped.isPresent() ? jars.replacing(id) : jars.possibleEngines();
             Optional<StorageEngine> added = candidates.isEmpty() ? Optional.empty() : EngineFramework.of(jars).find(id, candidates, problems::add);
             if (added.isPresent()) {
+                candidates.stream().map(BundleJar::symbolicName).filter(jars.keptOnly()::containsKey).forEach(bundle ->
+                        LOG.warn("the deployed version of the storage engine {} is used; {}", id, printable(jars.keptOnly().get(bundle))));
                 return added.get();
             }
-            if (shipped.isEmpty() || PlannedJars.offersPatch(home, member, id)) {
+            if (shipped.isEmpty() || jars.offersPatch(id)) {
                 problems.addAll(jars.problems());
+                problems.addAll(jars.keptOnly().values());
             }
         } catch (IOException | BundleException | BadFlagException unusable) {
             problems.add("the added jars cannot be used: " + unusable.getMessage());

@@ -2,7 +2,6 @@ package io.tenon.offline.store;
 
 import io.tenon.api.deploy.FailedJarsFile;
 import io.tenon.api.deploy.FileMetadata;
-import io.tenon.api.disk.DurableFiles;
 import io.tenon.cli.image.InstalledJars;
 import io.tenon.runtime.plan.BundleJar;
 import io.tenon.runtime.plan.ChoiceStore;
@@ -21,74 +20,74 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.osgi.framework.Constants;
 
 /**
- * The jars that the {@link Plan} of a start adds to the installation: those of the folder {@code deploy}, and the copies in a data directory. Reading them
- * runs none of their code.
+ * The jars that the {@link Plan} of a start takes from the folder {@code deploy}. The jars in a data directory are only named: a copy of that directory may
+ * come from a compromised host, and its owner does not show that. Reading the jars runs none of their code.
  *
- * @param problems a sentence for each jar that is left out
+ * @param problems a sentence for each jar of the folder that is left out
+ * @param keptOnly a sentence for each bundle of which only the data directory has the member's jar, by symbolic name
  */
-record PlannedJars(Path home, List<BundleJar> added, List<String> problems) {
+record PlannedJars(Path home, List<BundleJar> added, List<String> problems, Map<String, String> keptOnly) {
     private static final String ENGINE_BUNDLE = "io.tenon.storage.";
+    private static final Set<Choices.Kind> KINDS_WITH_JAR = Set.of(Choices.Kind.UPDATE, Choices.Kind.DEPLOYED, Choices.Kind.PROVIDER);
     private static final String ROOT = "root";
     private static final int WRITABLE_FOR_OTHERS = 0b000_010_010;
     private static final int STICKY = 0b1_000_000_000;
 
-    /** @param engine keeps its copy in the plan, also if MANIFEST is lost or names another one */
-    static PlannedJars read(Path home, Optional<MemberFolder> member, String engine) throws IOException {
+    static PlannedJars read(Path home, Optional<MemberFolder> member) throws IOException {
         List<String> problems = new ArrayList<>();
-        Optional<MemberFolder> keeper = member.filter(folder -> hasChoices(folder, problems));
         InstalledJars installed = InstalledJars.of(home);
         installed.refused().forEach((jar, reason) -> problems.add(jar + " " + reason));
-        if (!Files.isDirectory(home.resolve("bundles")) || keeper.isEmpty() && installed.deployed().isEmpty()) {
-            return new PlannedJars(home, List.of(), problems);
-        }
-        // The inventory takes a data directory, but the folder of this member may have been renamed.
-        Path alias = Files.createTempDirectory("tenon-jars");
-        Path link = new MemberFolder(alias, Optional.empty()).engines();
-        try {
-            Files.createDirectory(link.getParent());
-            Path real = keeper.isPresent() ? Files.createSymbolicLink(link, keeper.get().engines().toRealPath()).toRealPath() : link;
-            List<BundleJar> added = select(home, alias, engine, problem -> problems.add(problem.replace(link.toString(), real.toString())));
-            return new PlannedJars(home, added, problems.stream().distinct().toList());
-        } finally {
-            Files.deleteIfExists(link);
-            DurableFiles.deleteTree(alias);
-        }
+        List<BundleJar> added = !Files.isDirectory(home.resolve("bundles")) || installed.deployed().isEmpty() ? List.of()
+                : select(home, member.map(PlannedJars::failedJars).orElse(Map.of()), problems::add);
+        Map<String, String> keptOnly = member.map(folder -> keptOnly(folder, added, problems)).orElse(Map.of());
+        return new PlannedJars(home, added, problems.stream().distinct().toList(), keptOnly);
     }
 
     /** Damaged choices must not prevent a recovery with the jars of the folder. */
-    private static boolean hasChoices(MemberFolder member, List<String> problems) {
+    private static Map<String, String> keptOnly(MemberFolder member, List<BundleJar> added, List<String> problems) {
+        ChoiceStore store = ChoiceStore.ofMember(member.member());
+        Map<String, String> sentences = new TreeMap<>();
         try {
-            return !ChoiceStore.ofMember(member.member()).read().all().isEmpty();
+            store.read().all().stream().filter(choice -> KINDS_WITH_JAR.contains(choice.kind()))
+                    .filter(choice -> added.stream().noneMatch(jar -> jar.digest().equals(choice.value())))
+                    .forEach(choice -> sentences.putIfAbsent(choice.subject(), "the member's jar of " + choice.subject()
+                            + " is not run from the data directory; if you trust that directory, deploy " + store.jar(choice.value())));
         } catch (IOException | IllegalArgumentException unreadable) {
-            problems.add("the kept jars are not used: " + unreadable.getMessage());
-            return false;
+            problems.add("the member's own jars are unknown: " + unreadable.getMessage());
+        }
+        return sentences;
+    }
+
+    private static List<BundleJar> select(Path home, Map<String, String> failed, Consumer<String> problems) throws IOException {
+        Map<String, Path> places = Map.of(Inventory.FOLDER_PROPERTY, InstalledJars.deployFolder(home),
+                Inventory.SETTINGS_PROPERTY, home.resolve("conf/deploy.conf"));
+        Path emptyDirectory = Files.createTempDirectory("tenon-jars");
+        try {
+            Inventory inventory = new Inventory(name -> Optional.of(places.get(name)), emptyDirectory, InstalledJars.self(), file -> {
+                Path jar = InstalledJars.self().equals(ROOT) ? requireOfRoot(file.toRealPath()) : file;
+                return BundleJar.read(jar, BundleJar.digestOf(jar));
+            });
+            Plan.Inputs inputs = inventory.inputs(Installation.read(home), new Inventory.Situation(Choices.NONE, Choices.NONE, failed, Set.of()));
+            inventory.files().values().stream().flatMap(file -> file.refusal().stream())
+                    .forEach(refusal -> problems.accept(InstalledJars.deployFolder(home).resolve(refusal.name()) + " " + refusal.text()));
+            failed.values().forEach(reason -> problems.accept("a jar is left out: " + reason));
+            return Plan.jars(inputs).stream().filter(jar -> !jar.isShipped()).toList();
+        } finally {
+            Files.delete(emptyDirectory);
         }
     }
 
-    private static List<BundleJar> select(Path home, Path directory, String engine, Consumer<String> problems) throws IOException {
-        Map<String, Path> places = Map.of(Inventory.FOLDER_PROPERTY, InstalledJars.deployFolder(home),
-                Inventory.SETTINGS_PROPERTY, home.resolve("conf/deploy.conf"));
-        Inventory inventory = new Inventory(name -> Optional.of(places.get(name)), directory, InstalledJars.self(), file -> {
-            Path jar = file.startsWith(directory) || InstalledJars.self().equals(ROOT) ? requireOwn(file.toRealPath()) : file;
-            return BundleJar.read(jar, BundleJar.digestOf(jar));
-        });
-        Plan.Inputs inputs = inventory.inputs(Installation.read(home),
-                new Inventory.Situation(inventory.saved(), Choices.NONE, failedJars(directory), Set.of(engine)));
-        inventory.files().values().stream().flatMap(file -> file.refusal().stream())
-                .forEach(refusal -> problems.accept(InstalledJars.deployFolder(home).resolve(refusal.name()) + " " + refusal.text()));
-        inputs.failed().values().forEach(reason -> problems.accept("a jar is left out: " + reason));
-        return Plan.jars(inputs).stream().filter(jar -> !jar.isShipped()).toList();
-    }
-
-    private static Map<String, String> failedJars(Path directory) {
+    private static Map<String, String> failedJars(MemberFolder member) {
         try {
-            return FailedJarsFile.read(FailedJarsFile.in(directory));
+            // The folder of this member may have been renamed.
+            return FailedJarsFile.read(member.engines().resolve(FailedJarsFile.in(member.root()).getFileName()));
         } catch (IOException unreadable) {
             // A server also tries all jars again.
             return Map.of();
@@ -96,21 +95,19 @@ record PlannedJars(Path home, List<BundleJar> added, List<String> problems) {
     }
 
     /**
-     * Prevents privilege escalation. A server can write any jar into its data directory, so another user must not run it, even if {@code deploy.conf} names
-     * the server's user. The folders above it count too, because their owners could exchange the jar after this check.
+     * Prevents privilege escalation: root must not run a jar that a server can write, even if {@code deploy.conf} names the server's user. The folders above it
+     * count too, because their owners could exchange the jar after this check.
      */
-    private static Path requireOwn(Path jar) throws IOException, InvalidJarException {
-        String self = InstalledJars.self();
+    private static Path requireOfRoot(Path jar) throws IOException, InvalidJarException {
         Path path = jar.getRoot();
         for (Path name : jar) {
             path = path.resolve(name);
             String owner = FileMetadata.of(path).owner();
-            if (!owner.equals(self) && !owner.equals(ROOT)) {
-                throw InvalidJarException.of("is not run as " + self + ", because " + path + " belongs to " + owner + "; run this command as that user");
+            if (!owner.equals(ROOT)) {
+                throw InvalidJarException.of("is not run as root, because " + path + " belongs to " + owner + "; run this command as that user");
             }
             int mode = (Integer) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS);
-            // Other users accept this, as their servers do: Kubernetes makes a volume writable for the pod's group.
-            if (self.equals(ROOT) && (mode & WRITABLE_FOR_OTHERS) != 0 && (mode & STICKY) == 0) {
+            if ((mode & WRITABLE_FOR_OTHERS) != 0 && (mode & STICKY) == 0) {
                 throw InvalidJarException.of("is not run as root, because others may write to " + path);
             }
         }
@@ -118,13 +115,10 @@ record PlannedJars(Path home, List<BundleJar> added, List<String> problems) {
     }
 
     /** True if the folder or the member has another version of a shipped engine, whether or not the plan uses it. */
-    static boolean offersPatch(Path home, Optional<MemberFolder> member, String engine) throws IOException {
+    boolean offersPatch(String engine) throws IOException {
         InstalledJars installed = InstalledJars.of(home);
-        if (Stream.concat(installed.refused().keySet().stream(), installed.deployed().stream()).anyMatch(jar -> isOfEngine(jar, engine))) {
-            return true;
-        }
-        return member.isPresent() && hasChoices(member.get(), new ArrayList<>()) && ChoiceStore.ofMember(member.get().member()).read().all().stream()
-                .anyMatch(choice -> choice.kind() != Choices.Kind.STATE && choice.subject().equals(ENGINE_BUNDLE + engine));
+        return keptOnly.containsKey(ENGINE_BUNDLE + engine)
+                || Stream.concat(installed.refused().keySet().stream(), installed.deployed().stream()).anyMatch(jar -> isOfEngine(jar, engine));
     }
 
     /** The name of the file decides if its manifest cannot be read. */

@@ -18,6 +18,7 @@ import io.tenon.offline.snapshot.TestSnapshots;
 import io.tenon.runtime.plan.BundleJar;
 import io.tenon.runtime.plan.ChoiceStore;
 import io.tenon.runtime.plan.Choices;
+import io.tenon.runtime.plan.Inventory;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
@@ -28,6 +29,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
@@ -120,6 +122,7 @@ class AddedEnginesTest {
     void restoreProcess() {
         System.clearProperty("tenon.home");
         System.clearProperty(FAULT);
+        System.clearProperty(Inventory.FOLDER_PROPERTY);
         DeclaredFlags.replace(flagsBefore);
     }
 
@@ -162,12 +165,12 @@ class AddedEnginesTest {
     }
 
     /** Leaves the jar only in the data directory, as a server does after its removal from the folder. */
-    private void keepOnlyCopy() throws IOException {
+    private Path keepOnlyCopy() throws IOException {
         restoreInto(ACTIVATOR);
         String digest = BundleJar.digestOf(jar);
         ChoiceStore store = ChoiceStore.in(data);
         store.write(Choices.NONE.with(new Choices.Choice(Choices.Kind.PROVIDER, "mine", digest, Map.of(Choices.Fact.ENGINES, "my-own"))));
-        Files.move(jar, store.jar(digest));
+        return Files.move(jar, store.jar(digest));
     }
 
     private static void assertRefused(UtilResult result, String text) {
@@ -191,8 +194,30 @@ class AddedEnginesTest {
     }
 
     @Test
-    void recoveryReadsAKeptCopyAndPassesNoJarOn() throws IOException {
-        keepOnlyCopy();
+    void jarInTheDataDirectoryIsNamedAndNotRun() throws IOException {
+        Path kept = keepOnlyCopy();
+        assertRefused(UtilResult.of("hashkv", data), "if you trust that directory, deploy " + kept);
+        assertRefused(recover(), "if you trust that directory, deploy " + kept);
+    }
+
+    @Test
+    void keptJarRunsIfItsFolderIsNamedAsTheDeployFolder() throws IOException {
+        System.setProperty(Inventory.FOLDER_PROPERTY, keepOnlyCopy().getParent().toString());
+        assertEquals(UtilResult.of("hashkv", snapshot).ok(), UtilResult.of("hashkv", data).out());
+    }
+
+    @Test
+    void otherVersionInTheDataDirectoryIsReported() throws IOException {
+        Path kept = keepOnlyCopy();
+        deploy(COMPONENT);
+        assertTrue(warningsFor("my-own").endsWith("deploy " + kept));
+        Files.copy(kept, jar, StandardCopyOption.REPLACE_EXISTING);
+        assertEquals("", warningsFor("my-own"));
+    }
+
+    @Test
+    void recoveryWithADeployedCopyPassesNoJarOn() throws IOException {
+        Files.copy(keepOnlyCopy(), jar);
         Path file = Files.move(data.resolve("member"), data.resolve("member.old")).resolve("tenon/1-my-own/db");
         String before = Files.readString(file);
         UtilResult result = recover();
@@ -221,10 +246,10 @@ class AddedEnginesTest {
     }
 
     @Test
-    void keptCopyIsNotUsedWithTheFolderOff() throws IOException {
-        keepOnlyCopy();
+    void deployedJarIsNotUsedWithTheFolderOff() throws IOException {
+        restoreInto(ACTIVATOR);
         Files.writeString(home.resolve("conf/deploy.conf"), "folder = off");
-        assertRefused(UtilResult.of("hashkv", data), "folder = off");
+        assertRefused(UtilResult.of("hashkv", data), MISSING);
     }
 
     @Test
@@ -238,12 +263,13 @@ class AddedEnginesTest {
     @Test
     void rootRunsNoJarThatAnotherUserCanReplace() throws IOException {
         assumeTrue(InstalledJars.self().equals("root"), "only root can give files to another user");
-        keepOnlyCopy();
+        System.setProperty(Inventory.FOLDER_PROPERTY, keepOnlyCopy().getParent().toString());
         chmod(data, "rwxrwxrwx");
         assertRefused(UtilResult.of("hashkv", data), "others may write to " + data.toRealPath());
         Files.setAttribute(chmod(data, "rwx------"), "unix:uid", 54_321);
         Files.writeString(home.resolve("conf/deploy.conf"), "owners = self " + Files.getOwner(data).getName());
         assertRefused(UtilResult.of("hashkv", data), "run this command as that user");
+        System.clearProperty(Inventory.FOLDER_PROPERTY);
         deploy(ACTIVATOR);
         Files.setAttribute(jar, "unix:uid", 54_321);
         assertRefused(UtilResult.of("hashkv", data), jar.toRealPath() + " belongs to");
@@ -270,14 +296,14 @@ class AddedEnginesTest {
         assertRefused(UtilResult.of("convert", data, "--to", "3.5", "--engine", "my-own"), "storage swap my-own");
     }
 
-    private String warningsForMvstore() throws IOException {
+    private String warningsFor(String engine) throws IOException {
         var events = new ListAppender<ILoggingEvent>();
         Logger log = (Logger) LoggerFactory.getLogger(Engines.class);
         events.start();
         log.setLevel(Level.WARN);
         log.addAppender(events);
         try {
-            assertTrue(Engines.isShipped(Engines.of("mvstore", new MemberFolder(data, Optional.empty()))));
+            assertEquals(Engines.isShippedId(engine), Engines.isShipped(Engines.of(engine, new MemberFolder(data, Optional.empty()))));
             return events.list.stream().map(ILoggingEvent::getFormattedMessage).collect(Collectors.joining());
         } finally {
             log.detachAppender(events);
@@ -288,18 +314,18 @@ class AddedEnginesTest {
     void refusedJarIsNamedOnlyIfItPatchesTheShippedEngine() throws IOException {
         deploy(ACTIVATOR);
         chmod(jar, "rw-rw-rw-");
-        assertEquals("", warningsForMvstore());
+        assertEquals("", warningsFor("mvstore"));
         Files.write(jar, zip(Map.of("META-INF/MANIFEST.MF", manifest("io.tenon.storage.mvstore", "Bundle-Version: 9"))));
-        assertTrue(warningsForMvstore().startsWith("the installation's version of the storage engine mvstore is used; " + jar));
+        assertTrue(warningsFor("mvstore").startsWith("the installation's version of the storage engine mvstore is used; " + jar));
         Path truncated = chmod(Files.writeString(Files.move(jar, jar.resolveSibling("storage-mvstore-9.jar")), "PK"), "rw-r--r--");
-        assertTrue(warningsForMvstore().contains(truncated.toString()));
+        assertTrue(warningsFor("mvstore").contains(truncated.toString()));
     }
 
     @Test
-    void lostKeptPatchOfAShippedEngineIsReported() throws IOException {
+    void keptPatchOfAShippedEngineIsReported() throws IOException {
         UtilResult.of("snapshot", "restore", snapshot, "--data-dir", data).ok();
         ChoiceStore.in(data).write(Choices.NONE.with(new Choices.Choice(Choices.Kind.UPDATE, "io.tenon.storage.mvstore", "ab".repeat(32),
                 Map.of(Choices.Fact.VERSION, "9.0.0"))));
-        assertTrue(warningsForMvstore().contains("a jar is left out"));
+        assertTrue(warningsFor("mvstore").contains("is not run from the data directory"));
     }
 }
