@@ -10,7 +10,10 @@
 - --name=$(POD_NAME)
 - --data-dir=/var/lib/etcd/data
 - --tenon-peers=file:/etc/tenon/peers/list
+{{- /* Only the Job creates this file. Without the Job, its absence would not prove a first start. */}}
+{{- if include "tenon.setupEnabled" . }}
 - --tenon-founded-file=/etc/tenon/state/founded
+{{- end }}
 {{- /* The rest of the grace period is for the preStop hook and an orderly stop. */}}
 - --tenon-stop-wait={{ sub (include "tenon.graceSeconds" .) 30 }}s
 - --initial-cluster-token={{ include "tenon.name" . }}.{{ .Release.Namespace }}

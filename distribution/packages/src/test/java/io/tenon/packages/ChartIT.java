@@ -87,6 +87,12 @@ class ChartIT {
     }
 
     @Test
+    void membersWithoutTheJobRelyOnNoFoundedFile() {
+        List<String> flags = Manifests.render(List.of("setup.enabled=false")).arguments();
+        assertEquals(List.of(), flags.stream().filter(flag -> flag.startsWith("--tenon-founded-file")).toList());
+    }
+
+    @Test
     void restoreGetsItsVolumeTimeAndKey() {
         String values = "restore.volume.persistentVolumeClaim.claimName=saved,restore.time=2026-12-25T14:02:00Z,restore.options={--skip-unreadable}";
         Manifests chart = Manifests.render(List.of(values, "restore.from=prod", "backup.keySecret=key"));

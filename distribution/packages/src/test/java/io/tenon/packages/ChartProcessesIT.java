@@ -60,6 +60,8 @@ class ChartProcessesIT extends ChartStory {
     void releaseLosesNoWriteAndNeedsNoPerson() throws IOException {
         Files.write(folder.resolve("hosts"), Stream.concat(Stream.of("127.0.0.1 localhost"),
                 IntStream.range(0, MAX_PODS).mapToObj(pod -> address(pod) + " tenon-" + pod + ".tenon-members.default.svc.cluster.local")).toList());
+        // Without the Job, the operator confirms the first start.
+        Files.createFile(Files.createDirectories(folder.resolve("volume-0/data")).resolve("first-bootstrap"));
         play();
     }
 
@@ -98,8 +100,6 @@ class ChartProcessesIT extends ChartStory {
                 }
             }
         }
-        // The kubelet mounts an empty folder for an optional ConfigMap that is missing.
-        Files.createDirectories(folder.resolve("etc/state"));
         Path next = Files.writeString(folder.resolve("list"), Manifests.at(chart.one("ConfigMap"), "data.list").toString().replace(":2380", ":" + peerPort));
         Files.move(next, Files.createDirectories(folder.resolve("etc/peers")).resolve("list"), StandardCopyOption.ATOMIC_MOVE);
     }
