@@ -26,10 +26,11 @@ public record PeerAccess(PeerBook book, PeerCalls calls, PeerLinks links, PeerTr
         return trustedUrls(peer).isEmpty() ? peer.urls() : trustedUrls(peer);
     }
 
-    /** Why this member accepts no choices from another one. */
-    Optional<String> refusal(long peer) {
-        return book.page().member(peer).filter(known -> trustedUrls(known).isEmpty()).flatMap(known -> known.urls().stream().findFirst())
-                .flatMap(trust::refusal);
+    /** Why this member accepts no choices from another one. Any caller can name an unknown id, so this member's own URLs decide for that. */
+    Optional<String> refusal(long peer, long self) {
+        PeerBook.Page page = book.page();
+        return page.member(peer).or(() -> page.member(self)).filter(known -> trustedUrls(known).isEmpty())
+                .flatMap(known -> known.urls().stream().findFirst()).flatMap(trust::refusal);
     }
 
     /** True if another member could tell this one the cluster's choices. */

@@ -222,7 +222,7 @@ public final class ReportExchange {
         }
         long from = Long.parseUnsignedLong(query.group(1), 16);
         Optional.ofNullable(links.get(from)).filter(link -> link.knownStamp != Long.parseUnsignedLong(query.group(2), 16)).ifPresent(link -> link.isDue = true);
-        Optional<String> refusal = access.refusal(from);
+        Optional<String> refusal = access.refusal(from, identity.memberId());
         var message = new ReportMessage(identity.clusterId(), identity.memberId(), stamp, refusal,
                 refusal.isPresent() ? published.get().statusOnly() : published.get());
         return PeerAnswer.of(200, "application/json", ByteString.copyFromUtf8(RecordCodec.encode(message)));

@@ -87,6 +87,14 @@ class ReportExchangeTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"https, VERIFIED, true, PRESENT", "https, VERIFIED, false, REFUSING", "http, VERIFIED, true, REFUSING", "https, OFF, true, REFUSING"})
+    void unknownIdGetsNoMoreThanAMember(String scheme, Mode mode, boolean verifies, Presence expected) {
+        ReportExchange peer = answering(new NodeIdentity(2, 7), scheme, new PeerTrust(mode, verifies));
+        Answer answer = round(member(new NodeIdentity(9, 7), scheme, new PeerTrust(Mode.INSECURE, false), peer::answer), 0).getLast();
+        assertEquals(Optional.of(expected == Presence.PRESENT ? REPORT : REPORT.statusOnly()), answer.report());
+    }
+
     @Test
     void memberThatIsOffAsksNoPeer() {
         assertEquals(List.of(), round(member(new NodeIdentity(1, 7), "https", new PeerTrust(Mode.OFF, true), _ -> PeerAnswer.text(200, "")), 0));
