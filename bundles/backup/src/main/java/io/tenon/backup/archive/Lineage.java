@@ -72,7 +72,7 @@ public final class Lineage {
             throw new IOException("this cluster was recovered to revision " + branch.get().revision() + ", which is before that time" + BY_SNAPSHOT);
         }
         if (point instanceof RecoveryPoint.Time && state.point().revision() == branch.get().revision() && branch.get().hasLaterWrites()) {
-            state.warn(List.of("the times of the writes between revision " + branch.get().revision() + " and "
+            state.doubtTime(List.of("the times of the writes between revision " + branch.get().revision() + " and "
                     + Recovery.text(firstBase.orElseThrow().point()) + " are unknown"));
         }
         return state;

@@ -20,6 +20,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The state at a point. It has an index of the rows in a temporary file, and reads their values from the target a second time: no value is stored on the local
@@ -36,6 +37,7 @@ public final class RecoveredState implements Closeable {
     private final RowIndex index;
     private final Progress progress;
     private final List<String> warnings = new ArrayList<>();
+    private final List<String> timeDoubts = new ArrayList<>();
 
     /** A key with its newest value. */
     public record Key(long revision, long sub, byte[] kv, boolean deletedAgain) {
@@ -47,11 +49,20 @@ public final class RecoveredState implements Closeable {
         this.replay = replay;
         this.index = index;
         this.progress = progress;
-        warnings.addAll(replay.warnings());
+        timeDoubts.addAll(replay.timeDoubts());
     }
 
     void warn(List<String> more) {
         warnings.addAll(0, more);
+    }
+
+    void doubtTime(List<String> more) {
+        timeDoubts.addAll(0, more);
+    }
+
+    /** Sentences on why the chosen time may have had another state. They are among the {@link #warnings}. */
+    public List<String> timeDoubts() {
+        return List.copyOf(timeDoubts);
     }
 
     /** The revision, and the time of the last change up to it. */
@@ -70,7 +81,7 @@ public final class RecoveredState implements Closeable {
 
     /** Sentences on what is not as asked. */
     public List<String> warnings() {
-        return List.copyOf(warnings);
+        return Stream.concat(timeDoubts.stream(), warnings.stream()).toList();
     }
 
     /** Present if the keys are exact and the other rows are not; the sentence says how. */

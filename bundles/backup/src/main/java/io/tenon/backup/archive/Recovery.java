@@ -77,7 +77,7 @@ public final class Recovery {
             List<String> clock = point instanceof RecoveryPoint.Time time ? clockWarnings(chain, time) : List.of();
             Optional<RecoveredState> state = read(finder, chain, point, rows);
             if (state.isPresent()) {
-                state.get().warn(clock);
+                state.get().doubtTime(clock);
                 return state.get();
             }
         }

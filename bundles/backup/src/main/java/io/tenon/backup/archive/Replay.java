@@ -26,7 +26,7 @@ final class Replay {
     private final RecoveryPoint point;
     private final Visitor visitor;
     private final List<StoredObject> objects = new ArrayList<>();
-    private final List<String> warnings = new ArrayList<>();
+    private final List<String> timeDoubts = new ArrayList<>();
     private Tables tables = new Tables();
     private Tables finalTables = new Tables();
     private long index;
@@ -154,7 +154,7 @@ final class Replay {
         if (!point.includes(entryIndex, entryRevision, entryMillis)) {
             hasEnded = true;
             if (isLate && point instanceof RecoveryPoint.Time && entryMillis - epochMillis > MAX_SILENT_DELAY_MILLIS) {
-                warnings.add("the member was down or behind, so the times of the revisions after " + revision + " are unknown until "
+                timeDoubts.add("the member was down or behind, so the times of the revisions after " + revision + " are unknown until "
                         + Recovery.text(Instant.ofEpochMilli(entryMillis)) + "; some may be older than the chosen time, and --revision selects them");
             }
             return;
@@ -241,7 +241,7 @@ final class Replay {
         return isInBridge ? Optional.of(finalTables) : Optional.empty();
     }
 
-    List<String> warnings() {
-        return warnings;
+    List<String> timeDoubts() {
+        return timeDoubts;
     }
 }

@@ -132,6 +132,13 @@ public final class RecoveryCommands {
             return new OpenBackup.Choice(backup.timelineOf(point), point);
         }
 
+        private static void requireKnownTime(RecoveredState state) throws CommandException {
+            if (!state.timeDoubts().isEmpty()) {
+                throw new CommandException("the state at that time is not known: " + String.join("; ", state.timeDoubts())
+                        + ". To take the last state that is dated before that time, use --revision " + state.point().revision() + " instead of --at");
+            }
+        }
+
         /** After an earlier restore with a raised revision, the usual amount would give its revisions again. */
         private static void warnOfLaterRevisions(CommandCall call, long recovered, long highest) {
             if (highest - recovered > USUAL_BUMP / 2) {
@@ -151,6 +158,7 @@ public final class RecoveryCommands {
                 long highestRevision = backup.highestRevision();
                 Recovery recovery = new Recovery(timeline, output.toAbsolutePath().getParent(), new Progress(call::progress));
                 try (RecoveredState state = recovery.stateAt(point, ByteString.EMPTY)) {
+                    requireKnownTime(state);
                     SnapshotTrailer.write(state::writeDatabase, snapshot.stream());
                     snapshot.finish();
                     call.progress("");
