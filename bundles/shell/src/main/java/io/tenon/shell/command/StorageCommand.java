@@ -251,10 +251,14 @@ public final class StorageCommand extends Command {
         }
 
         static Report check(SwapCheck check) {
-            return new Report().fact("from", Cell.of(check.from())).fact("to", Cell.of(check.to())).fact("rows", Cell.count(check.rows()))
+            Report report = new Report().fact("from", Cell.of(check.from())).fact("to", Cell.of(check.to())).fact("rows", Cell.count(check.rows()))
                     .fact("disk", "neededBytes", Cell.bytes(check.neededBytes())
-                            .reads("needs up to " + AmountFormat.bytes(check.neededBytes()) + ", has " + AmountFormat.bytes(check.freeBytes())))
-                    .fact("shortest", "shortestSeconds", Cell.seconds(check.shortest().toSeconds())
+                            .reads("needs up to " + AmountFormat.bytes(check.neededBytes()) + ", has " + AmountFormat.bytes(check.freeBytes())));
+            if (check.neededHeapBytes() > 0) {
+                report.fact("heap", "neededHeapBytes", Cell.bytes(check.neededHeapBytes())
+                        .reads("needs about " + AmountFormat.bytes(check.neededHeapBytes()) + ", has " + AmountFormat.bytes(check.freeHeapBytes())));
+            }
+            return report.fact("shortest", "shortestSeconds", Cell.seconds(check.shortest().toSeconds())
                     .reads(AmountFormat.seconds(check.shortest()) + " at this rate"));
         }
 

@@ -24,6 +24,11 @@ public final class MemoryEngine implements StorageEngine, WholeStoreFlusher {
     }
 
     @Override
+    public long heapBytesFor(long rows, long sizeBytes) {
+        return MemoryState.heapBytesFor(rows, sizeBytes);
+    }
+
+    @Override
     public EngineSession open(Path path, EngineOptions options) throws EngineException {
         return StoreFolder.open(path, options.sync(), folder -> new MemorySession(new CheckpointFolder(folder)));
     }

@@ -40,8 +40,12 @@ record MemoryState(Map<Bucket, SortedRows> buckets, long sizeBytes, long heapByt
         return rows(Bucket.TENON).get(BucketTally.key(bucket)).map(BucketTally::of).orElse(BucketTally.EMPTY);
     }
 
+    static long heapBytesFor(long rows, long sizeBytes) {
+        return COPIES * (rows * ROW_BYTES + sizeBytes);
+    }
+
     private static long heapBytesOf(Bucket bucket, byte[] key, byte[] value) {
-        return bucket == Bucket.KEY && key.length == RowKeys.TOMBSTONE_BYTES ? 0 : COPIES * ((long) ROW_BYTES + key.length + value.length);
+        return bucket == Bucket.KEY && key.length == RowKeys.TOMBSTONE_BYTES ? 0 : heapBytesFor(1, (long) key.length + value.length);
     }
 
     /** The rows after a batch. */

@@ -17,6 +17,8 @@ import io.tenon.runtime.member.swap.SwapRunner;
 import io.tenon.servers.Await;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
+import io.tenon.spi.storage.EngineOptions;
+import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.SealedBatch;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.transport.OutgoingSnapshot;
@@ -99,6 +101,44 @@ class EngineSwapTest {
         cluster.fill("after", 3);
         cluster.converge();
         assertEquals(List.of(), member.failures);
+    }
+
+    @Test
+    void checkEstimatesTheHeapOfTheEngineMemory() throws Exception {
+        start(new MvStoreEngine());
+        assertEquals(0, swaps.check(new BoltEngine(), SwapPlan.to("bolt")).neededHeapBytes());
+        long estimateBytes = swaps.check(new MemoryEngine(), SwapPlan.to("memory")).neededHeapBytes();
+        begin(new MemoryEngine());
+        untilOver(SwapPhase.SERVING);
+        long takenBytes = member.parts.storage().engineHeapBytes();
+        assertTrue(estimateBytes >= takenBytes, estimateBytes + " bytes are estimated, and " + takenBytes + " taken");
+    }
+
+    @Test
+    void swapThatWouldRaiseNospaceIsRefused() throws Exception {
+        start(new MvStoreEngine());
+        StorageEngine target = new HeapEngine(member.parts.stateMemory().freeBytes() + 1);
+        String refusal = assertThrows(SwapRefusedException.class, () -> begin(target)).getMessage();
+        assertTrue(refusal.contains("TENON_HEAP="), refusal);
+        begin(new HeapEngine(member.parts.stateMemory().freeBytes()));
+        untilOver(SwapPhase.SERVING);
+    }
+
+    /** The engine {@code memory} with a fixed estimate. */
+    private record HeapEngine(String id, int formatVersion, long heapBytes) implements StorageEngine {
+        HeapEngine(long heapBytes) {
+            this("memory", 1, heapBytes);
+        }
+
+        @Override
+        public long heapBytesFor(long rows, long sizeBytes) {
+            return heapBytes;
+        }
+
+        @Override
+        public EngineSession open(Path folder, EngineOptions options) throws EngineException {
+            return new MemoryEngine().open(folder, options);
+        }
     }
 
     @ParameterizedTest

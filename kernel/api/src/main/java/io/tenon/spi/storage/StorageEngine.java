@@ -22,6 +22,14 @@ public interface StorageEngine {
     EngineSession open(Path folder, EngineOptions options) throws EngineException;
 
     /**
+     * Estimates {@link EngineSession#heapBytes} of a store with this many rows, whose keys and values have this size. The kernel refuses a swap if that does
+     * not fit. Called on any thread; never blocks.
+     */
+    default long heapBytesFor(long rows, long sizeBytes) {
+        return 0;
+    }
+
+    /**
      * True when the store is etcd's own database file. The database in use then lies where etcd has it, {@code member/snap/db}, so that etcd
      * can run on the directory of a stopped member. The kernel says when to move it, and only the engine touches it.
      */

@@ -1,6 +1,7 @@
 package io.tenon.runtime.member.swap;
 
 import io.tenon.api.NodeTimeoutException;
+import io.tenon.api.memory.StateTooLargeException;
 import io.tenon.api.swap.SwapCheck;
 import io.tenon.api.swap.SwapPlan;
 import io.tenon.api.swap.SwapProgress;
@@ -62,12 +63,20 @@ public final class SwapRunner {
                     + "\"saved snapshot\". If it logs none, end the trial of an engine, give it more heap (TENON_HEAP), or delete keys of the v2 API");
         }
         EngineSize size = node.storage().size().uncompressed();
-        SwapCheck check = new SwapCheck(from, target.id(), rows(),
+        long rows = rows();
+        SwapCheck check = new SwapCheck(from, target.id(), rows,
                 size.inUseBytes() * SPACE_PERCENT / 100 + LEAST_SPOOL_BYTES + SwapTarget.RESERVE_BYTES, freeBytes(),
+                target.heapBytesFor(rows, size.inUseBytes()), Math.max(0, node.stateMemory().freeBytes()),
                 Duration.ofMillis(size.inUseBytes() * 2 * 1000 / plan.bytesPerSecond()));
         if (check.freeBytes() < check.neededBytes()) {
             throw new SwapRefusedException("the disk has " + mib(check.freeBytes()) + " MiB left, a swap to " + target.id() + " needs up to "
                     + mib(check.neededBytes()));
+        }
+        // Above its limit, this member would raise NOSPACE, which stops the writes of the whole cluster.
+        if (check.freeHeapBytes() < check.neededHeapBytes()) {
+            throw new SwapRefusedException("the heap has " + mib(check.freeHeapBytes()) + " MiB left for the state, a swap to " + target.id() + " needs about "
+                    + mib(check.neededHeapBytes()) + "; compact and defragment the store, or restart the member with "
+                    + StateTooLargeException.advice(node.stateMemory().usedBytes() + check.neededHeapBytes()));
         }
         return check;
     }
