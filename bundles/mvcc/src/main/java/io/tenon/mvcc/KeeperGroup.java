@@ -11,11 +11,14 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** History keepers that get the same news, and what they have not been told yet. Owned by the apply loop; other threads add and remove keepers. */
 final class KeeperGroup {
@@ -29,6 +32,8 @@ final class KeeperGroup {
     private final Content content;
     private final CatchUpCheck catchUp;
     private final List<HistoryKeeper> keepers = new CopyOnWriteArrayList<>();
+    /** The keepers whose first failure is logged. A compaction calls them at each tick. */
+    private final Set<HistoryKeeper> failed = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean hasNewKeeper = new AtomicBoolean();
     private final Deque<Deletion> notes = new ArrayDeque<>();
     private long notesBytes;
@@ -59,6 +64,7 @@ final class KeeperGroup {
 
     void remove(HistoryKeeper keeper) {
         keepers.remove(keeper);
+        failed.remove(keeper);
     }
 
     boolean isEmpty() {
@@ -143,14 +149,13 @@ final class KeeperGroup {
         call(keeper -> keeper.advanced(news));
     }
 
-    /** Calls code of other bundles, whose errors must not end the node. */
+    /** Calls code of other bundles, whose errors must not end the node. A keeper that has failed stays: the next news show it which revisions it has missed. */
     void call(Consumer<HistoryKeeper> call) {
         for (HistoryKeeper keeper : List.copyOf(keepers)) {
             try {
                 call.accept(keeper);
             } catch (RuntimeException | LinkageError failure) {
-                LOG.warn("a history keeper failed and is not called again", failure);
-                keepers.remove(keeper);
+                LOG.atLevel(failed.add(keeper) ? Level.WARN : Level.DEBUG).setCause(failure).log("a history keeper has failed, and may miss deleted values");
             }
         }
     }

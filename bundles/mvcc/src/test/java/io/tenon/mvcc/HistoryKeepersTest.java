@@ -300,25 +300,26 @@ class HistoryKeepersTest {
     }
 
     @Test
-    void keeperThatThrowsIsNotCalledAgain() {
-        int[] calls = {0};
+    void keeperThatThrowsIsCalledAgainAndHoldsNoCompaction() {
+        List<String> calls = new ArrayList<>();
         MvccNode node = node(new HistoryKeeper() {
             @Override
             public void advanced(News news) {
-                calls[0]++;
+                calls.add("news up to " + news.revision());
                 throw new IllegalStateException("planned");
             }
 
             @Override
             public CompletionStage<?> compacting(long revision) {
-                throw new AssertionError("called again");
+                calls.add("compaction " + revision);
+                throw new IllegalStateException("planned");
             }
         });
         node.put("a", "1");
         tickFor(node, 2);
         node.put("a", "2");
         node.compactNow(3);
-        assertEquals(1, calls[0]);
+        assertEquals(List.of("news up to 2", "news up to 3", "compaction 3"), calls.stream().distinct().toList());
         assertTrue(node.mvcc.isAtRest());
     }
 

@@ -9,7 +9,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 /**
  * Follows which revisions are made and which keys are deleted, and saves values before a compaction removes them. An OSGi service of any bundle, which the
  * keyspace collects; usually there is none. The methods are called on the apply loop: they return at once, and work on another thread. A keeper that throws
- * is not called again.
+ * misses that call alone; {@link News#completeAfter} of the next news shows that.
  */
 @ConsumerType
 public interface HistoryKeeper extends RevisionConsumer {
