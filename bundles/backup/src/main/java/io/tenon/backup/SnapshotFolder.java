@@ -59,6 +59,11 @@ final class SnapshotFolder {
     record Saved(Path file, Instant time) {
     }
 
+    /** Fixes the state that a snapshot has. */
+    interface Opener {
+        DatabaseSnapshot open() throws IOException, InterruptedException;
+    }
+
     /**
      * @param memory    keeps the record; empty for a folder in the data directory, which no other member uses
      * @param cancelled once it is true, {@link #save} fails soon
@@ -87,34 +92,43 @@ final class SnapshotFolder {
         }
     }
 
-    /** Writes and verifies a snapshot; durable on return. After an error no file of it is left. It gets a later second if another member has this one. */
-    Saved save(DatabaseSnapshot snapshot, Instant time) throws IOException {
+    /**
+     * Writes and verifies a snapshot; durable on return. After an error no file of it is left. It gets a later second if another member has this one. Its
+     * unfinished file exists before its state is fixed, so that a purge finds every snapshot that may get a purged value.
+     */
+    Saved save(Opener opener, Instant time) throws IOException, InterruptedException {
         Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         for (String left : own(ENDING + PART)) {
             Files.deleteIfExists(folder.resolve(left));
-        }
-        long sizeBytes = snapshot.sizeBytes();
-        long freeBytes = DiskSpace.of(folder).usableBytes();
-        long spareBytes = SPARE_BYTES + 2 * sizeBytes;
-        if (freeBytes - spareBytes < sizeBytes) {
-            throw new IOException(folder + " has " + freeBytes + " bytes free; the snapshot needs " + sizeBytes + " and leaves " + spareBytes + " free");
         }
         List<String> earlier = own(ENDING);
         Saved saved = claim(time, earlier);
         Path part = partOf(saved.file);
         try {
             record(Stream.concat(earlier.stream(), Stream.of(saved.file, part).map(file -> file.getFileName().toString())));
-            write(snapshot, part);
+            long sizeBytes;
             // The storage engine need not keep its old state while the file is read.
-            snapshot.close();
+            try (DatabaseSnapshot snapshot = opener.open()) {
+                sizeBytes = snapshot.sizeBytes();
+                requireSpace(sizeBytes);
+                write(snapshot, part);
+            }
             verify(part, sizeBytes);
             DurableFiles.rename(part, saved.file);
             return saved;
-        } catch (IOException | RuntimeException failure) {
+        } catch (IOException | InterruptedException | RuntimeException failure) {
             Files.deleteIfExists(part);
             // Another member may take the name now.
             record(earlier.stream());
             throw failure;
+        }
+    }
+
+    private void requireSpace(long sizeBytes) throws IOException {
+        long freeBytes = DiskSpace.of(folder).usableBytes();
+        long spareBytes = SPARE_BYTES + 2 * sizeBytes;
+        if (freeBytes - spareBytes < sizeBytes) {
+            throw new IOException(folder + " has " + freeBytes + " bytes free; the snapshot needs " + sizeBytes + " and leaves " + spareBytes + " free");
         }
     }
 

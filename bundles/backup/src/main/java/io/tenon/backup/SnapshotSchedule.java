@@ -181,8 +181,8 @@ public final class SnapshotSchedule implements MetricSource {
         Instant time = Instant.now();
         // An operator who lowers the number to free the disk cannot wait for a new snapshot.
         removeOldest(time);
-        try (DatabaseSnapshot snapshot = open()) {
-            Saved saved = folder.save(snapshot, time);
+        try {
+            Saved saved = folder.save(this::open, time);
             newestEpochSeconds = time.getEpochSecond();
             problem = Optional.empty();
             LOG.atInfo().addKeyValue("path", saved.file().toString()).addKeyValue("bytes", Files.size(saved.file()))

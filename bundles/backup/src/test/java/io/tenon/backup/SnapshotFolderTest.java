@@ -81,8 +81,8 @@ class SnapshotFolderTest {
     }
 
     @Test
-    void timeInTheNameAndInMessagesIsValidInput() throws IOException {
-        folder("m").save(database(), NOON);
+    void timeInTheNameAndInMessagesIsValidInput() throws Exception {
+        folder("m").save(SnapshotFolderTest::database, NOON);
         String inName = names().getFirst().replaceAll("^m-|\\.db$", "");
         for (String text : List.of(inName, Recovery.text(NOON))) {
             assertEquals(Optional.of(NOON), Times.parse(text, Instant.EPOCH.atZone(ZoneOffset.ofHours(5))), text);
@@ -90,30 +90,30 @@ class SnapshotFolderTest {
     }
 
     @Test
-    void onlyTheOldestOfThisMemberAreRemoved() throws IOException {
-        folder("m-2").save(database(), NOON);
+    void onlyTheOldestOfThisMemberAreRemoved() throws Exception {
+        folder("m-2").save(SnapshotFolderTest::database, NOON);
         Files.createFile(path.resolve("m-manual.db"));
         SnapshotFolder folder = folder("m");
-        folder.save(database(), NOON);
-        folder.save(database(), NOON.plusSeconds(1));
-        folder.keep(2, folder.save(database(), NOON.plusSeconds(2)).time());
+        folder.save(SnapshotFolderTest::database, NOON);
+        folder.save(SnapshotFolderTest::database, NOON.plusSeconds(1));
+        folder.keep(2, folder.save(SnapshotFolderTest::database, NOON.plusSeconds(2)).time());
         assertEquals(List.of("m-2-20260102T120000Z.db", "m-20260102T120001Z.db", "m-20260102T120002Z.db", "m-manual.db"), names());
     }
 
     @Test
-    void clustersWithOneNameKeepEachOthersFiles() throws IOException {
-        Path first = sharedBy("one").save(database(), NOON).file();
-        sharedBy("other").save(database(), NOON);
-        sharedBy("other").keep(1, sharedBy("other").save(database(), NOON.plusSeconds(5)).time());
+    void clustersWithOneNameKeepEachOthersFiles() throws Exception {
+        Path first = sharedBy("one").save(SnapshotFolderTest::database, NOON).file();
+        sharedBy("other").save(SnapshotFolderTest::database, NOON);
+        sharedBy("other").keep(1, sharedBy("other").save(SnapshotFolderTest::database, NOON.plusSeconds(5)).time());
         assertEquals(List.of("default-20260102T120000Z.db", "default-20260102T120005Z.db"), names());
         assertEquals(List.of(new SnapshotFolder.Saved(first, NOON)), sharedBy("one").list());
     }
 
     @Test
-    void copiedDiskKeepsTheFilesOfItsOriginal() throws IOException {
-        sharedBy("one").save(database(), NOON);
+    void copiedDiskKeepsTheFilesOfItsOriginal() throws Exception {
+        sharedBy("one").save(SnapshotFolderTest::database, NOON);
         Files.copy(disks.resolve("one/snapshots"), Files.createDirectory(disks.resolve("copy")).resolve("snapshots"));
-        sharedBy("copy").keep(1, sharedBy("copy").save(database(), NOON.plusSeconds(5)).time());
+        sharedBy("copy").keep(1, sharedBy("copy").save(SnapshotFolderTest::database, NOON.plusSeconds(5)).time());
         assertEquals(List.of("default-20260102T120000Z.db", "default-20260102T120005Z.db"), names());
     }
 
@@ -133,55 +133,63 @@ class SnapshotFolderTest {
         "10.0.0.1,  dns:prod,    10.0.0.2,  dns:test,    2",
         "m.prod,    file:/peers, m.test,    file:/peers, 2",
         "10.0.0.1,  '',          10.0.0.2,  '',          2"})
-    void newAddressKeepsTheRecordOnlyInTheSameList(String host, String peers, String laterHost, String laterPeers, int files) throws IOException {
-        advertising(host, peers).save(database(), NOON);
+    void newAddressKeepsTheRecordOnlyInTheSameList(String host, String peers, String laterHost, String laterPeers, int files) throws Exception {
+        advertising(host, peers).save(SnapshotFolderTest::database, NOON);
         SnapshotFolder later = advertising(laterHost, laterPeers);
-        later.keep(1, later.save(database(), NOON.plusSeconds(5)).time());
+        later.keep(1, later.save(SnapshotFolderTest::database, NOON.plusSeconds(5)).time());
         assertEquals(files, names().size());
     }
 
     @Test
-    void onlyItsOwnUnfinishedFileIsRemoved() throws IOException {
+    void onlyItsOwnUnfinishedFileIsRemoved() throws Exception {
         Files.createFile(path.resolve("default-20260102T120005Z.db.part"));
-        Files.move(sharedBy("one").save(database(), NOON).file(), path.resolve("default-20260102T120000Z.db.part"));
-        sharedBy("one").save(database(), NOON.plusSeconds(5));
+        Files.move(sharedBy("one").save(SnapshotFolderTest::database, NOON).file(), path.resolve("default-20260102T120000Z.db.part"));
+        sharedBy("one").save(SnapshotFolderTest::database, NOON.plusSeconds(5));
         assertEquals(List.of("default-20260102T120005Z.db.part", "default-20260102T120006Z.db"), names());
     }
 
     @Test
-    void snapshotsFromTheFutureDisplaceNone() throws IOException {
+    void unfinishedFileExistsBeforeTheStateIsFixed() throws Exception {
+        folder("m").save(() -> {
+            assertEquals(List.of("m-20260102T120000Z.db.part"), names());
+            return database();
+        }, NOON);
+    }
+
+    @Test
+    void snapshotsFromTheFutureDisplaceNone() throws Exception {
         SnapshotFolder folder = folder("m");
-        folder.save(database(), NOON.plus(Duration.ofDays(365)));
-        folder.keep(1, folder.save(database(), NOON.plusMillis(500)).time());
+        folder.save(SnapshotFolderTest::database, NOON.plus(Duration.ofDays(365)));
+        folder.keep(1, folder.save(SnapshotFolderTest::database, NOON.plusMillis(500)).time());
         assertEquals(List.of("m-20260102T120000Z.db", "m-20270102T120000Z.db"), names());
     }
 
     @Test
-    void nameOfAMemberStaysInTheFolder() throws IOException {
-        folder("../a b").save(database(), NOON);
+    void nameOfAMemberStaysInTheFolder() throws Exception {
+        folder("../a b").save(SnapshotFolderTest::database, NOON);
         assertEquals(List.of("..%2Fa+b-20260102T120000Z.db"), names());
         assertEquals(1, folder("../a b").list().size());
     }
 
     @Test
-    void damagedSnapshotLeavesNoFile() throws IOException {
+    void damagedSnapshotLeavesNoFile() throws Exception {
         FakeSnapshot whole = database();
         var cut = new FakeSnapshot(whole.sizeBytes, Arrays.copyOf(whole.bytes, whole.bytes.length - 1));
         var noDatabase = new FakeSnapshot(whole.sizeBytes, new byte[whole.bytes.length]);
-        assertThrows(IOException.class, () -> folder("m").save(cut, NOON));
-        assertThrows(IOException.class, () -> folder("m").save(noDatabase, NOON));
+        assertThrows(IOException.class, () -> folder("m").save(() -> cut, NOON));
+        assertThrows(IOException.class, () -> folder("m").save(() -> noDatabase, NOON));
         assertEquals(List.of(), names());
     }
 
     @Test
-    void snapshotThatWouldFillTheDiskIsNotBegun() throws IOException {
+    void snapshotThatWouldFillTheDiskIsNotBegun() throws Exception {
         var large = new FakeSnapshot(path.toFile().getTotalSpace(), new byte[0]);
-        assertTrue(assertThrows(IOException.class, () -> folder("m").save(large, NOON)).getMessage().contains("bytes free"));
+        assertTrue(assertThrows(IOException.class, () -> folder("m").save(() -> large, NOON)).getMessage().contains("bytes free"));
     }
 
     @Test
-    void cancelledSnapshotLeavesNoFile() throws IOException {
-        assertThrows(IOException.class, () -> new SnapshotFolder(path, "m", Optional.empty(), () -> true).save(database(), NOON));
+    void cancelledSnapshotLeavesNoFile() throws Exception {
+        assertThrows(IOException.class, () -> new SnapshotFolder(path, "m", Optional.empty(), () -> true).save(SnapshotFolderTest::database, NOON));
         assertEquals(List.of(), names());
     }
 
