@@ -36,7 +36,7 @@ export default class DeletedPage extends Page {
     super.set(fields);
   }
 
-  view({deleted, warnings = [], unknown = [], firstRevision}) {
+  view({deleted, unknown = [], firstRevision}) {
     const found = deleted.filter(deletion => matches(deletion, this.filter));
     const routine = found.filter(deletion => deletion.routine).length;
     const listed = found.filter(deletion => this.showsRoutine || !deletion.routine);
@@ -47,7 +47,7 @@ export default class DeletedPage extends Page {
     const times = deleted.filter(deletion => deletion.time && !deletion.routine)
       .map(deletion => ({millis: Date.parse(deletion.time), keys: deletion.keys, isUndone: deletion.undone === 'yes'}));
     return html`
-      ${[...unknown.map(text => `Incomplete: ${text}`), ...warnings].map(text => html`<p class="notice warning sentence">${text}</p>`)}
+      ${unknown.map(text => html`<p class="notice warning sentence">Incomplete: ${text}</p>`)}
       ${firstRevision ? html`<p class="notice">The records of this member begin at revision ${firstRevision}.</p>` : nothing}
       <tenon-span .deletions=${times} @chosen=${event => this.set({undoing: event.detail})}></tenon-span>
       <div class="bar"><input class="key grow" type="search" aria-label="Filter" placeholder="Filter by prefix, namespace or name"

@@ -60,8 +60,8 @@ final class RecorderThread {
     private boolean closed;
     /** Used by tasks alone. */
     private boolean gapQueued;
-    /** The news up to this revision are recorded. */
-    private long recordedRevision;
+    /** The news up to this revision are recorded. An empty keyspace has the revision 1, and tells no news. */
+    private long recordedRevision = 1;
     /** Whether deletions of revisions that came without news are still being read. */
     private boolean hasGap;
 

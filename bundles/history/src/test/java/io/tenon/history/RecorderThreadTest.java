@@ -55,6 +55,13 @@ class RecorderThreadTest {
     }
 
     @Test
+    void emptyKeyspaceIsRecordedWithoutNews(@TempDir Path folder) throws IOException, InterruptedException {
+        try (RecordedMember member = new RecordedMember(folder)) {
+            assertTrue(new RecorderThread(new PausedHost(), () -> member.open).awaitRecorded(1, Duration.ZERO));
+        }
+    }
+
+    @Test
     void deletionBeyondAFullQueueIsFoundWithoutAWrite(@TempDir Path folder) throws IOException {
         try (RecordedMember member = new RecordedMember(folder)) {
             PausedHost host = new PausedHost();

@@ -64,18 +64,25 @@ public final class DeletedCommand extends Command {
         boolean all = arguments.flag(ALL);
         String filter = String.join(" ", arguments.rest());
         View view = all ? View.ALL : filter.isEmpty() && !arguments.wantsJson() ? View.BURSTS : View.DELETIONS;
-        return answer(arguments, recovery, report(recovery, filter, all || RANGE.matcher(filter).matches() ? Integer.MAX_VALUE : USUAL_LIMIT, view));
+        return answer(arguments, recovery, new Query(filter, all || RANGE.matcher(filter).matches() ? Integer.MAX_VALUE : USUAL_LIMIT, view));
     }
 
-    /** Adds the gaps of the records to a list, and fails if there is one after their beginning. */
-    static String answer(CommandArguments arguments, KeyRecovery recovery, Report list) {
+    /** The arguments of {@link #report}. */
+    record Query(String filter, int maxLines, View view) {
+    }
+
+    /** Lists the deletions, and fails if the records may lack one after their beginning. */
+    static String answer(CommandArguments arguments, KeyRecovery recovery, Query query) throws InterruptedException {
+        Optional<String> lag = recovery.awaitDeletions();
+        Report list = report(recovery, query.filter, query.maxLines, query.view);
         List<KeyRecovery.Gap> gaps = recovery.gaps();
         Optional<Long> beginning = gaps.stream().filter(KeyRecovery.Gap::isBeforeRecords).map(gap -> gap.last() + 1).findFirst();
         list.forPrograms("firstRevision", beginning.map(Cell::number).orElse(Cell.none()));
         beginning.ifPresent(revision -> list.remark("the records of this member begin at revision " + revision + "; an older member may list earlier deletions"));
-        List<String> unknown = gaps.stream().filter(gap -> !gap.isBeforeRecords()).map(gap -> "this member has not seen the deletions in the revisions "
+        Stream<String> unseen = gaps.stream().filter(gap -> !gap.isBeforeRecords()).map(gap -> "this member has not seen the deletions in the revisions "
                 + gap.first() + "-" + gap.last() + ", which were compacted while it was away or did not record; ask another member, or read the backup with "
-                + "'undo --revisions " + gap.first() + "-" + gap.last() + "'").toList();
+                + "'undo --revisions " + gap.first() + "-" + gap.last() + "'");
+        List<String> unknown = Stream.concat(lag.stream(), unseen).toList();
         list.forPrograms("unknown", Cell.list(unknown));
         unknown.forEach(sentence -> list.remark("INCOMPLETE: " + sentence));
         if (!unknown.isEmpty()) {
@@ -115,7 +122,6 @@ public final class DeletedCommand extends Command {
     }
 
     static Report report(KeyRecovery recovery, String filter, int most, View view) throws InterruptedException {
-        List<String> warnings = recovery.awaitDeletions().stream().toList();
         List<DeletedGroup> matching = recovery.deleted().stream().filter(group -> matches(group, filter)).toList();
         List<DeletedGroup> listed = matching.stream().filter(group -> view == View.ALL || !group.isRoutine() || hasNumber(group, filter)).toList();
         List<Line> found = listed.stream().collect(Collectors.groupingBy(group -> group.burst().filter(_ -> view == View.BURSTS).map(Burst::firstNumber)
@@ -128,8 +134,6 @@ public final class DeletedCommand extends Command {
         DeletionAuthors authors = recovery.deletedBy(lines.stream().flatMap(line -> line.groups.stream()).map(DeletedGroup::number).toList());
         Report report = new Report().table("deleted", table(lines, authors),
                 hidden == 0 ? "no deletion is recorded on this member" : "only routine cleanup is recorded");
-        report.forPrograms("warnings", Cell.list(warnings));
-        warnings.forEach(warning -> report.remark("warning: " + warning));
         addAuthorGaps(report, authors.gaps());
         if (found.size() > shown.size()) {
             report.remark("the latest actions and those with most keys, " + shown.size() + " of " + found.size() + "; deleted --all shows the others, too");

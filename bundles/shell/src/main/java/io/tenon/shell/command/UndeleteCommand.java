@@ -38,7 +38,7 @@ public final class UndeleteCommand extends Command {
             throw arguments.complaint("takes one line; 'undo " + all + "' restores several by one plan");
         }
         if (number.isEmpty()) {
-            return DeletedCommand.answer(arguments, recovery, DeletedCommand.report(recovery, "", LISTED, DeletedCommand.View.DELETIONS));
+            return DeletedCommand.answer(arguments, recovery, new DeletedCommand.Query("", LISTED, DeletedCommand.View.DELETIONS));
         }
         return restore.run(recovery, new RestoreRequest.Lines(List.of(number(arguments, all))), Optional.empty(), "undelete " + number.get());
     }

@@ -70,7 +70,7 @@ public final class UndoCommand extends Command {
             throw arguments.complaint(BY + " needs " + SINCE + " TIME or " + REVISIONS + " FIRST-LAST");
         }
         if (since.isEmpty() && until.isEmpty() && revisions.isEmpty() && lines.isEmpty() && filter.equals(RestoreRequest.Filter.ALL) && !run.writes()) {
-            return DeletedCommand.answer(arguments, recovery, DeletedCommand.report(recovery, "", UndeleteCommand.LISTED, DeletedCommand.View.DELETIONS));
+            return DeletedCommand.answer(arguments, recovery, new DeletedCommand.Query("", UndeleteCommand.LISTED, DeletedCommand.View.DELETIONS));
         }
         if ((since.isPresent() ? 1 : 0) + (revisions.isPresent() ? 1 : 0) + (lines.isEmpty() ? 0 : 1) != 1 || until.isPresent() && since.isEmpty()) {
             throw arguments.complaint("needs one of " + SINCE + " TIME [" + UNTIL + " TIME], " + REVISIONS + " FIRST-LAST and numbers that 'deleted' shows");

@@ -125,10 +125,10 @@ class DeletedCommandTest {
     }
 
     @Test
-    void listThatMayBeIncompleteHasAWarning() throws InterruptedException {
-        Report report = DeletedCommand.report(new FixedRecovery(List.of(), List.of(), Optional.of("no quorum")), "", 20, View.BURSTS);
-        assertTrue(report.text().contains("warning: no quorum"), report::text);
-        assertTrue(report.json().contains("\"warnings\":[\"no quorum\"]"), report::json);
+    void listWithoutAQuorumFails() {
+        DeletedCommand command = new DeletedCommand(new FixedRecovery(List.of(), List.of(), Optional.of("no quorum")));
+        String text = assertThrows(Command.FailedCheck.class, () -> command.run(new CommandArguments(command.syntax(), List.of(), System.out))).getMessage();
+        assertTrue(text.contains("INCOMPLETE: no quorum"), text);
     }
 
     private static String runWith(KeyRecovery.Gap gap, String... words) throws InterruptedException {

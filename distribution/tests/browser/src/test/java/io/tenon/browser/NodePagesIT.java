@@ -95,7 +95,7 @@ class NodePagesIT {
             node.put("/gone/a", "old");
             browser.open(ConsoleNode.address(node.console()), "All members answer");
             // A snapshot counts as the member's own only if its records of times begin before it.
-            Await.until("the record of the put", () -> !node.shell().run("deleted").ok().contains("may be missing"));
+            Await.until("the record of the put", () -> node.shell().run("deleted").exitCode() == 0);
             node.shell().run("backup save").ok();
             node.put("/gone/a", "new");
             node.call("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("/gone/a")));

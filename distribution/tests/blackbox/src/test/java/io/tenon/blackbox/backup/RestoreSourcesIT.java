@@ -69,7 +69,7 @@ class RestoreSourcesIT {
     /** Times are recorded, and snapshots named, to the second. Returns a time whose recorded revision is the current one, whatever is written later. */
     private static Instant endSecond(TenonServer server) {
         // The command waits until the current revision is recorded, and warns if a busy node has not done that in time.
-        Await.until("the record of the last revision", () -> !server.shell().run("deleted").ok().contains("may be missing"));
+        Await.until("the record of the last revision", () -> server.shell().run("deleted").exitCode() == 0);
         return awaitSeconds(1);
     }
 

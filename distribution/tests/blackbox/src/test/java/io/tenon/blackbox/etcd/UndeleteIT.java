@@ -132,7 +132,8 @@ class UndeleteIT {
         // The keyspace keeps its notes on deletions for the bundle, but only in memory.
         server.stop();
         server.start();
-        CommandResult list = Await.value("the gap", () -> server.shell().run("deleted"), result -> result.output().contains("INCOMPLETE"));
+        CommandResult list = Await.value("the gap", () -> server.shell().run("deleted"),
+                result -> result.output().contains("INCOMPLETE: this member has not seen"));
         assertEquals(1, list.exitCode());
     }
 
