@@ -14,12 +14,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,10 +40,17 @@ final class ClusterPurge {
      * The member on which this bundle runs.
      *
      * @param dataDirectory   absolute; has the stores that the member has set aside
+     * @param snapshotFolder  as {@code --tenon-snapshot-dir}; empty for the default
      * @param isBackupStopped whether flags ask for a backup or for snapshots, which cannot be searched because their bundle does not run
      */
     record Member(String name, Path dataDirectory, CatchUp catchUp, Supplier<Optional<HistoryArchive>> archive, Supplier<ScheduledSnapshots.Listing> snapshots,
-                  Supplier<Optional<PreviousStore>> previousStore, BooleanSupplier isBackupStopped) {
+                  Supplier<String> snapshotFolder, Supplier<Optional<PreviousStore>> previousStore, BooleanSupplier isBackupStopped) {
+
+        /** The default folder may have snapshots from before the flag was set. */
+        List<Path> snapshotFolders() {
+            return Stream.of(dataDirectory.resolve("snapshots").toString(), snapshotFolder.get()).filter(name -> !name.isEmpty())
+                    .map(name -> Path.of(name).toAbsolutePath().normalize()).distinct().toList();
+        }
     }
 
     /** Waits until the member has recorded all that the cluster has committed, and returns a sentence if that has failed. */
@@ -107,7 +116,12 @@ final class ClusterPurge {
         }
         // Asked before and after the searches, because the bundle may start or stop meanwhile.
         boolean wasBackupStopped = member.isBackupStopped.getAsBoolean();
-        copies.searchSnapshots(member.snapshots.get());
+        ScheduledSnapshots.Listing listing = member.snapshots.get();
+        copies.searchSnapshots(listing);
+        // A folder that has not answered would block this thread too.
+        for (Path folder : listing.failures().isEmpty() ? member.snapshotFolders() : List.<Path>of()) {
+            copies.searchUnlisted(folder, listing.newestFirst());
+        }
         Optional<HistoryArchive> archive = member.archive.get();
         if (archive.isPresent()) {
             copies.searchBackup(archive.get());

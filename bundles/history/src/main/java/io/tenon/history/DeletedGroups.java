@@ -52,7 +52,8 @@ final class DeletedGroups {
     private long sweptSeconds;
     private long nextNumber;
     private long removals;
-    private long droppedRevision = -1;
+    /** 0 while no group was dropped. Any thread reads it. */
+    private volatile long droppedRevision;
 
     /** Single keys that were found in the rows may be months old, so they never join those that are deleted now. */
     private record Kin(ByteString family, Request request) {
@@ -62,14 +63,18 @@ final class DeletedGroups {
     record Cause(String id, String title, ActionRevisions revisions) {
     }
 
-    /** What is known of a group besides its keys. */
-    record Marks(boolean isRoutine, Undone undone) {
-        static final Marks NONE = new Marks(false, Undone.NO);
-        static final Marks ROUTINE = new Marks(true, Undone.NO);
+    /**
+     * What is known of a group besides its keys.
+     *
+     * @param isPurged a purge has removed some of its keys
+     */
+    record Marks(boolean isRoutine, Undone undone, boolean isPurged) {
+        static final Marks NONE = new Marks(false, Undone.NO, false);
+        static final Marks ROUTINE = new Marks(true, Undone.NO, false);
 
         /** The marks of a group that has got another key. */
         private Marks grown() {
-            return undone == Undone.YES ? new Marks(isRoutine, Undone.PARTLY) : this;
+            return undone == Undone.YES ? new Marks(isRoutine, Undone.PARTLY, isPurged) : this;
         }
     }
 
@@ -141,7 +146,7 @@ final class DeletedGroups {
             boolean becomesSingle = request == Request.UNKNOWN && !isOfSingleKeys() && keys - removedKeys <= 1;
             return new Group(number, seconds, firstRevision, lastRevision, Math.max(1, keys - removedKeys), request,
                     becomesSingle ? DeletedGroups.family(firstLeft) : family, prefix, cut(firstLeft), cut(lastLeft), user,
-                    cause.map(known -> new Cause("", "", known.revisions)), marks);
+                    cause.map(known -> new Cause("", "", known.revisions)), new Marks(marks.isRoutine, marks.undone, marks.isPurged || removedKeys > 0));
         }
 
         private Group with(long seconds, Deletion deletion) {
@@ -232,7 +237,7 @@ final class DeletedGroups {
     private void dropOldActions(Group growing) {
         for (Group old : all()) {
             if (actionKeys > MAX_ACTION_KEYS - MAX_ACTION_KEYS / PART_DROPPED && old.cause.isPresent() && old.number != growing.number) {
-                removeAll(List.of(old));
+                drop(List.of(old));
             }
         }
     }
@@ -284,7 +289,7 @@ final class DeletedGroups {
      */
     Optional<Group> markUndone(Group restored, Undone undone) {
         Optional<Group> marked = Optional.ofNullable(byNumber.get(restored.number)).flatMap(now -> {
-            Marks marks = new Marks(now.marks.isRoutine, undone);
+            Marks marks = new Marks(now.marks.isRoutine, undone, now.marks.isPurged);
             return Optional.of(now.with(now.keys > restored.keys ? marks.grown() : marks)).filter(next -> next.marks.undone.compareTo(now.marks.undone) > 0);
         });
         marked.ifPresent(group -> {
@@ -310,7 +315,6 @@ final class DeletedGroups {
     void removeAll(List<Group> gone) {
         for (Group group : gone) {
             removals++;
-            droppedRevision = Math.max(droppedRevision, group.lastRevision);
             Optional.ofNullable(byNumber.remove(group.number)).ifPresent(removed -> {
                 actionKeys -= actionKeys(removed);
                 removed.cause.ifPresent(cause -> ofAction.remove(cause.id, removed.number));
@@ -319,7 +323,17 @@ final class DeletedGroups {
         }
     }
 
-    /** Deletions up to this revision may have lost their record since the start; -1 if none has. */
+    /** Removes groups that no operator has purged. A restore must still allow for their deletions. */
+    void drop(List<Group> gone) {
+        gone.forEach(group -> noteDropped(group.lastRevision));
+        removeAll(gone);
+    }
+
+    void noteDropped(long revision) {
+        droppedRevision = Math.max(droppedRevision, revision);
+    }
+
+    /** Deletions up to this revision may have lost their record; 0 if none has. */
     long droppedRevision() {
         return droppedRevision;
     }
@@ -331,7 +345,7 @@ final class DeletedGroups {
 
     /** A busy cluster deletes single keys all the time; they must not displace an action of a user, nor the deletion of a whole prefix. */
     private void dropSmall() {
-        removeAll(byNumber.values().stream().sorted(Comparator.comparingInt(Group::rank).thenComparingLong(Group::number))
+        drop(byNumber.values().stream().sorted(Comparator.comparingInt(Group::rank).thenComparingLong(Group::number))
                 .limit(MOST_GROUPS / PART_DROPPED).toList());
     }
 

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -51,6 +52,7 @@ final class DeletionRecorder implements Closeable {
     private final DeletedGroups deletedGroups;
     private final RecycleBin bin;
     private final RecycleBin leasedNames;
+    private final PastPurges purges;
     private final EarlierVersions earlier;
     private final MissedRevisions missed;
     /** The first of the missed revisions, while it is being read. */
@@ -82,6 +84,7 @@ final class DeletionRecorder implements Closeable {
         file = files.file;
         bin = files.bin;
         leasedNames = bin.openBeside("leased", LEASED_PART_OF_BIN);
+        purges = new PastPurges(bin.sibling("purges"), bin.purgedRevision());
         missed = files.missed;
         deletedGroups = file.groups();
         groups = deletedGroups.all();
@@ -116,6 +119,18 @@ final class DeletionRecorder implements Closeable {
      */
     RecycleBin leasedNames() {
         return leasedNames;
+    }
+
+    /** Visits the keys of {@link #leasedNames} from a revision on, each with the revision of its end. Callable from any thread. */
+    void visitLeased(long fromRevision, ObjLongConsumer<ByteString> visitor) throws IOException {
+        try (RecycleBin.Values ended = leasedNames.read(Place.of(fromRevision), Long.MAX_VALUE)) {
+            ended.forEachRemaining(deleted -> visitor.accept(keyValue(deleted).getKey(), deleted.place().revision()));
+        }
+    }
+
+    /** Callable from any thread. */
+    PastPurges purges() {
+        return purges;
     }
 
     /** An index of {@link #groups}. Callable from any thread. */
@@ -174,6 +189,11 @@ final class DeletionRecorder implements Closeable {
     /** Callable from any thread. */
     List<MissedRevisions.Span> unseen() {
         return missed.unseen();
+    }
+
+    /** Lines up to this revision may have been dropped; 0 if none was. Callable from any thread. */
+    long droppedRevision() {
+        return deletedGroups.droppedRevision();
     }
 
     private void addToGroup(long seconds, Deletion deletion, Request request) throws IOException {
@@ -237,7 +257,7 @@ final class DeletionRecorder implements Closeable {
         return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
-    /** Saves the values of recorded deletions that a compaction is about to remove. They are durable on return. */
+    /** Saves the values of the deletions that a compaction is about to remove. They are durable on return. */
     void save(long revision) throws IOException {
         while (hasGap() && missed.first().from() <= revision) {
             readGap();
@@ -248,8 +268,8 @@ final class DeletionRecorder implements Closeable {
         List<Group> due = groups.stream().filter(group -> group.overlaps(from, revision)).toList();
         if (bin.size().limitBytes() > 0 && from <= revision) {
             long startNanos = System.nanoTime();
-            // Only recorded deletions are saved.
-            var recorded = new CompleteRevisions.Span(Math.max(from, deletedGroups.droppedRevision() + 1), Math.min(revision, recordedRevision));
+            // Only its record tells the deletion of a key with a lease from the end of that lease.
+            var recorded = new CompleteRevisions.Span(from, Math.min(revision, recordedRevision));
             // A start may apply many compactions again, and join them. Values that they have saved must not displace others, or return after their removal.
             long unsaved = bin.completeRevision() + 1;
             Due span = new Due(from, revision, unsaved, earlier.new Saving(revision), changes().new Saving(recorded));
@@ -284,9 +304,10 @@ final class DeletionRecorder implements Closeable {
      */
     private record Due(long from, long revision, long unsaved, EarlierVersions.Saving versions, SpecChanges.Saving changes) {
 
-        void collect(KeyValue deleted, Group group) {
+        /** @param group empty if its line was dropped */
+        void collect(KeyValue deleted, Optional<Group> group) {
             changes.add(deleted);
-            if (group.isOfSingleKeys()) {
+            if (group.map(Group::isOfSingleKeys).orElse(true)) {
                 versions.add(deleted);
             }
         }
@@ -307,7 +328,7 @@ final class DeletionRecorder implements Closeable {
         changes().bin().trim(now);
     }
 
-    /** Returns the number of saved keys. */
+    /** Returns the number of saved keys that have a line. The others are saved too, because each may be the second deletion of a key. */
     private long save(List<Group> due, RecycleBin.Writer writer, RecycleBin.Writer names, Due span) throws IOException {
         long savedKeys = 0;
         GroupIndex index = new GroupIndex(due, singles::mayContain);
@@ -324,13 +345,13 @@ final class DeletionRecorder implements Closeable {
                 KeyValue kv = keyValue(key);
                 Optional<Group> group = index.find(key.place().revision(), kv.getKey());
                 boolean isUnsaved = key.place().revision() >= span.unsaved;
-                if (group.isEmpty()) {
-                    if (isUnsaved && kv.getLease() != 0 && earlier.interpretation().of(kv.getKey()).flatMap(known -> known.kind(kv)).isEmpty()) {
+                if (group.isEmpty() && kv.getLease() != 0) {
+                    if (isUnsaved && earlier.interpretation().of(kv.getKey()).flatMap(known -> known.kind(kv)).isEmpty()) {
                         names.add(new DeletedKey(key.place(), kv.toBuilder().clearValue().build().toByteString()));
                     }
                     continue;
                 }
-                savedKeys++;
+                savedKeys += group.isPresent() ? 1 : 0;
                 boolean isExpendable = earlier.interpretation().isExpendable(kv);
                 if (isUnsaved && isExpendable) {
                     writer.addExpendable(key, kv.getKey());
@@ -338,7 +359,7 @@ final class DeletionRecorder implements Closeable {
                     writer.add(key);
                 }
                 if (!isExpendable) {
-                    span.collect(kv, group.get());
+                    span.collect(kv, group);
                 }
             }
             place = page.next();
@@ -354,8 +375,9 @@ final class DeletionRecorder implements Closeable {
         long saved = Math.max(savedRevision, Math.min(history.deletedFrom() - 1, history.revision()));
         List<Group> changeable = target instanceof PurgeTarget.Line ? groups.stream().filter(this::isRemovable).toList() : groups;
         KeyPurge purge = new KeyPurge(target, changeable, index(), saved);
-        purge.plan(bin, earlier);
+        purge.plan(bin, earlier, leasedNames);
         if (mode == Mode.WRITE) {
+            purges.add(purge.removed(), saved);
             savedRevision = saved;
             changes().bin().purge(purge::purgesEarlier, saved);
             earlier.bin().purge(purge::purgesEarlier, saved);
@@ -394,7 +416,7 @@ final class DeletionRecorder implements Closeable {
         List<Group> gone = lost.stream().filter(group -> withoutSource.contains(group.number())).toList();
         withoutSource = lost.stream().map(Group::number).collect(Collectors.toSet());
         if (!gone.isEmpty()) {
-            deletedGroups.removeAll(gone);
+            deletedGroups.drop(gone);
             publish();
         }
     }

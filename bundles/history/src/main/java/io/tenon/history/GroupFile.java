@@ -37,6 +37,8 @@ final class GroupFile implements Closeable {
     private static final long ROUTINE = 1L << 56;
     private static final long PARTLY_UNDONE = 1L << 57;
     private static final long UNDONE = 1L << 58;
+    private static final long PURGED = 1L << 59;
+    private static final String DROPPED = "dropped";
     private static final long NUMBER = ROUTINE - 1;
 
     private final Path path;
@@ -45,10 +47,12 @@ final class GroupFile implements Closeable {
     private long currentBytes;
     /** {@link DeletedGroups#removals} when the file was written anew. */
     private long writtenRemovals;
+    private long writtenDroppedRevision;
 
     private GroupFile(Path path, DeletedGroups groups) throws IOException {
         this.path = path;
         this.groups = groups;
+        writtenDroppedRevision = groups.droppedRevision();
         file = write(groups);
     }
 
@@ -73,7 +77,14 @@ final class GroupFile implements Closeable {
                 }
             }
         }
-        return new GroupFile(path, new DeletedGroups(new ArrayList<>(saved.values()), next));
+        DeletedGroups groups = new DeletedGroups(new ArrayList<>(saved.values()), next);
+        Path dropped = folder.resolve(DROPPED);
+        if (Files.exists(dropped)) {
+            // After damage, any line between the known ones may have been dropped.
+            groups.noteDropped(RecordFile.last(dropped, Long.BYTES).map(record -> ByteBuffer.wrap(record).getLong())
+                    .orElseGet(() -> saved.values().stream().mapToLong(Group::lastRevision).max().orElse(0)));
+        }
+        return new GroupFile(path, groups);
     }
 
     /** The groups as the file has them; the recorder changes them. */
@@ -83,6 +94,10 @@ final class GroupFile implements Closeable {
 
     /** Begins a new file with these groups. The first record has only the last used number. */
     private RecordFile write(DeletedGroups now) throws IOException {
+        if (now.droppedRevision() > writtenDroppedRevision) {
+            RecordFile.replace(path.resolveSibling(DROPPED), List.of(ByteBuffer.allocate(Long.BYTES).putLong(now.droppedRevision()).array()));
+            writtenDroppedRevision = now.droppedRevision();
+        }
         Path unfinished = path.resolveSibling("deletions.tmp");
         RecordFile written = RecordFile.create(unfinished);
         try {
@@ -120,12 +135,14 @@ final class GroupFile implements Closeable {
                 case PARTLY -> PARTLY_UNDONE;
                 case YES -> UNDONE;
             };
-            to.add(ByteBuffer.allocate(Long.BYTES).putLong(MARKS | (group.marks().isRoutine() ? ROUTINE : 0) | undone | group.number()).array());
+            long flags = MARKS | (group.marks().isRoutine() ? ROUTINE : 0) | undone | (group.marks().isPurged() ? PURGED : 0);
+            to.add(ByteBuffer.allocate(Long.BYTES).putLong(flags | group.number()).array());
         }
     }
 
     private static Marks marks(long record) {
-        return new Marks((record & ROUTINE) != 0, (record & UNDONE) != 0 ? Undone.YES : (record & PARTLY_UNDONE) != 0 ? Undone.PARTLY : Undone.NO);
+        return new Marks((record & ROUTINE) != 0, (record & UNDONE) != 0 ? Undone.YES : (record & PARTLY_UNDONE) != 0 ? Undone.PARTLY : Undone.NO,
+                (record & PURGED) != 0);
     }
 
     /** Removals are durable on return, and additions are written. */

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 
 /** Finds the saved values and the records that a purge removes. Used once, by one thread at a time; blocks on the disk. */
 final class KeyPurge {
@@ -35,6 +36,7 @@ final class KeyPurge {
     /** The objects that have earlier versions in their bin, and those of them that are purged. */
     private final Set<Life> withEarlier = new HashSet<>();
     private final Set<Life> purgedLives = new HashSet<>();
+    private final PastPurges.Removed removed = new PastPurges.Removed();
     private long values;
     private long bytes;
 
@@ -80,12 +82,18 @@ final class KeyPurge {
     }
 
     /** Reads the bins, and decides what becomes of each group. Changes nothing. */
-    void plan(RecycleBin bin, EarlierVersions earlier) throws IOException {
+    void plan(RecycleBin bin, EarlierVersions earlier, RecycleBin leasedNames) throws IOException {
         if (target instanceof PurgeTarget.Line) {
             earlier.inBothBins((version, _) -> withEarlier.add(Life.of(version)));
         }
         try (RecycleBin.Values saved = bin.read(Place.of(0), Long.MAX_VALUE)) {
             saved.forEachRemaining(this::count);
+        }
+        for (RecycleBin each : List.of(bin, leasedNames)) {
+            collectRemoved(each, this::purges);
+        }
+        for (RecycleBin each : List.of(earlier.bin(), earlier.changes().bin())) {
+            collectRemoved(each, this::purgesEarlier);
         }
         earlier.inBothBins((version, _) -> {
             if (purgesEarlier(version)) {
@@ -104,6 +112,21 @@ final class KeyPurge {
                 smallerGroups.add(group.without(tally.purged, tally.first.orElse(group.prefix()), tally.last.orElse(group.prefix())));
             }
         }
+    }
+
+    private void collectRemoved(RecycleBin bin, Predicate<DeletedKey> isPurged) throws IOException {
+        try (RecycleBin.Values saved = bin.read(Place.of(0), Long.MAX_VALUE)) {
+            saved.forEachRemaining(one -> {
+                if (isPurged.test(one)) {
+                    removed.add(SpecChanges.version(DeletionRecorder.keyValue(one)), one.place().revision());
+                }
+            });
+        }
+    }
+
+    /** Valid after {@link #plan}. */
+    PastPurges.Removed removed() {
+        return removed;
     }
 
     private void count(DeletedKey deleted) {

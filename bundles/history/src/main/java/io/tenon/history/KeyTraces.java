@@ -88,6 +88,11 @@ final class KeyTraces {
         }
     }
 
+    /** Notes a deletion that is not undone, if its key is one of these. */
+    void noteOtherDeletion(ByteString key, long revision) {
+        find(key).ifPresent(trace -> trace.noteOtherDeletion(revision));
+    }
+
     /** Notes the deletions of these keys that a source has in some revisions. Returns this. */
     KeyTraces noteDeletions(SourceChain.Replay source, Revisions revisions) throws IOException {
         source.visit(revisions, new HistoryArchive.Rows() {
@@ -98,7 +103,7 @@ final class KeyTraces {
 
             @Override
             public void onDeletion(long revision, ByteString key) {
-                find(key).ifPresent(trace -> trace.noteOtherDeletion(revision));
+                noteOtherDeletion(key, revision);
             }
         });
         return this;

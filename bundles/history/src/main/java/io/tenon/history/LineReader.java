@@ -64,10 +64,11 @@ final class LineReader implements ArchivedSpan.Writes {
                 if (takesDeletion(revision, version.getKey())) {
                     traces.add(version, revision).deleteAt(revision);
                 } else {
-                    traces.find(version.getKey()).ifPresent(trace -> trace.noteOtherDeletion(revision));
+                    traces.noteOtherDeletion(version.getKey(), revision);
                 }
             });
         }
+        records.recorder().visitLeased(revisions.first(), traces::noteOtherDeletion);
     }
 
     /** The lines of which the member lacks values. The bin gives up objects that would not be restored without a gap. */

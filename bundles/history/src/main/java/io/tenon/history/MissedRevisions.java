@@ -1,6 +1,5 @@
 package io.tenon.history;
 
-import io.tenon.api.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -102,13 +101,7 @@ final class MissedRevisions {
             Files.deleteIfExists(path);
             return;
         }
-        Path unfinished = path.resolveSibling(path.getFileName() + ".tmp");
-        try (RecordFile file = RecordFile.create(unfinished)) {
-            for (Span span : spans) {
-                file.add(ByteBuffer.allocate(3 * Long.BYTES).putLong(span.from).putLong(span.to).putLong(span.seconds).array());
-            }
-            file.sync();
-        }
-        DurableFiles.rename(unfinished, path);
+        RecordFile.replace(path, spans.stream()
+                .map(span -> ByteBuffer.allocate(3 * Long.BYTES).putLong(span.from).putLong(span.to).putLong(span.seconds).array()).toList());
     }
 }

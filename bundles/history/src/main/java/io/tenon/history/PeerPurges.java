@@ -2,6 +2,9 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
+import io.tenon.api.ReplyFuture;
+import io.tenon.api.auth.NodeOwner;
+import io.tenon.api.cluster.Cluster;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.history.PurgeResult;
 import io.tenon.api.history.PurgeResult.Remainder;
@@ -15,6 +18,9 @@ import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerLinks;
 import io.tenon.spi.transport.PeerRequest;
 import io.tenon.spi.transport.PeerVersion;
+import io.tenon.wire.etcdserverpb.Member;
+import io.tenon.wire.etcdserverpb.MemberListRequest;
+import io.tenon.wire.etcdserverpb.MemberListResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +36,7 @@ import java.util.function.Consumer;
  * Asks the other members, learners too, for their parts of a purge. It uses the peer port and not the log: members of etcd could not apply such an entry, the
  * entry would keep the key's name, and the caller needs the answer of each member (ADR 39). Thread-safe; blocks.
  */
-record PeerPurges(LocalMember self, PeerBook book, PeerCalls calls, PeerLinks links) {
+record PeerPurges(LocalMember self, PeerBook book, PeerCalls calls, PeerLinks links, Cluster cluster) {
     private static final Duration ANSWER_TIMEOUT = PurgeEndpoint.POLL_TIMEOUT.plusSeconds(8);
     private static final int NOT_FOUND = 404;
     private static final int MAX_REASON_BYTES = 500;
@@ -55,7 +61,7 @@ record PeerPurges(LocalMember self, PeerBook book, PeerCalls calls, PeerLinks li
             try {
                 PeerAnswer answer = call(url, question);
                 while (answer.status() == PurgeEndpoint.WORKING) {
-                    progress.accept("waiting for the member " + MemberIds.hex(peer.id()));
+                    progress.accept("waiting for the member " + name(peer));
                     answer = call(url, question);
                 }
                 return result(peer, url, answer);
@@ -66,7 +72,7 @@ record PeerPurges(LocalMember self, PeerBook book, PeerCalls calls, PeerLinks li
             }
         }
         return unconfirmed(peer, "it does not answer (" + (failures.isEmpty() ? "it has no peer URL" : String.join("; ", failures)) + ")",
-                "start it, or remove it from the cluster and delete its data directory");
+                "start it, or run 'etcdctl member remove " + MemberIds.hex(peer.id()) + "' and delete its data directory");
     }
 
     private PeerAnswer call(URI url, PeerRequest question) throws InterruptedException, ExecutionException, TimeoutException {
@@ -75,7 +81,7 @@ record PeerPurges(LocalMember self, PeerBook book, PeerCalls calls, PeerLinks li
         return answer.get(ANSWER_TIMEOUT.plusSeconds(1).toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private PurgeResult result(PeerAddress peer, URI url, PeerAnswer answer) {
+    private PurgeResult result(PeerAddress peer, URI url, PeerAnswer answer) throws InterruptedException {
         if (answer.status() == NOT_FOUND) {
             // etcd has no recycle bin, and applies the same compactions. A member of Tenon may have a bin from the time when the bundle ran.
             return links.version(peer.id()).filter(version -> version.program() == PeerVersion.Program.ETCD).isPresent() ? PurgeResult.of(List.of())
@@ -92,7 +98,14 @@ record PeerPurges(LocalMember self, PeerBook book, PeerCalls calls, PeerLinks li
         }
     }
 
-    private static PurgeResult unconfirmed(PeerAddress peer, String reason, String remedy) {
-        return PurgeResult.of(List.of(new Remainder(MemberIds.hex(peer.id()), Source.MEMBER, reason, remedy)));
+    private PurgeResult unconfirmed(PeerAddress peer, String reason, String remedy) throws InterruptedException {
+        return PurgeResult.of(List.of(new Remainder(name(peer), Source.MEMBER, reason, remedy)));
+    }
+
+    /** A member that has never started has only its id. */
+    private String name(PeerAddress peer) throws InterruptedException {
+        MemberListResponse list = ReplyFuture.of(reply -> cluster.memberList(MemberListRequest.getDefaultInstance(), NodeOwner.READER, reply));
+        return list.getMembersList().stream().filter(member -> member.getID() == peer.id() && !member.getName().isEmpty()).map(Member::getName).findFirst()
+                .orElse(MemberIds.hex(peer.id()));
     }
 }

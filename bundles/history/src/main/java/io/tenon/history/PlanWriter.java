@@ -36,7 +36,6 @@ final class PlanWriter implements AutoCloseable {
     private final Manner manner;
     private final RestoreListener listener;
     private final KeyRestorer restorer;
-    private boolean hasUnknownObjects;
 
     /** @param watch how long a delayed write waits, and how long the written objects are watched */
     record Manner(Mode mode, Leaseless leaseless, Leased leased, Duration watch) {
@@ -52,15 +51,9 @@ final class PlanWriter implements AutoCloseable {
                 (first, second) -> installations.of(first).filter(known -> known.sharesRevision(first, second)).isPresent()), listener);
     }
 
-    /** Asked for the keys without a plan. The operator has to know if objects are among them. */
+    /** Asked for the keys without a plan. */
     private boolean needsOwnRevision(KeyValue plain) {
-        Optional<Boolean> isObject = installations.interpreter().map(known -> known.needsOwnRevision(plain));
-        if (isObject.orElse(false) && !hasUnknownObjects && installations.of(plain.getKey()).isEmpty()) {
-            hasUnknownObjects = true;
-            listener.onNote(KeyPattern.word(plain.getKey()) + " looks like an object of Kubernetes, but no cluster is known to have its prefix. "
-                    + "Such keys are written unchecked, as with --raw.");
-        }
-        return isObject.orElse(true);
+        return installations.interpreter().map(known -> known.needsOwnRevision(plain)).orElse(true);
     }
 
     /** Takes the keys that are no objects, and has the counts of all. */

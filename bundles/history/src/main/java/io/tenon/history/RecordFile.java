@@ -1,5 +1,6 @@
 package io.tenon.history;
 
+import io.tenon.api.disk.DurableFiles;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -15,6 +16,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.zip.CRC32C;
@@ -52,6 +54,18 @@ final class RecordFile implements Closeable {
     static RecordFile create(Path path) throws IOException {
         Files.deleteIfExists(path);
         return new RecordFile(FileChannel.open(path, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWNER_ONLY), 0);
+    }
+
+    /** Replaces a file as a whole. The new one is durable on return. */
+    static void replace(Path path, List<byte[]> records) throws IOException {
+        Path unfinished = path.resolveSibling(path.getFileName() + ".tmp");
+        try (RecordFile file = create(unfinished)) {
+            for (byte[] record : records) {
+                file.add(record);
+            }
+            file.sync();
+        }
+        DurableFiles.rename(unfinished, path);
     }
 
     /** Continues a file behind its last valid record. */

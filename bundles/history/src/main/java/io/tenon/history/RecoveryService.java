@@ -9,6 +9,7 @@ import io.tenon.api.auth.Gate;
 import io.tenon.api.call.Client;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.ClientCalls;
+import io.tenon.api.cluster.Cluster;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.contract.Contracts;
 import io.tenon.api.history.ChangeAuthors;
@@ -109,7 +110,8 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
                            @Reference(target = Slot.TARGET) Gate gate, @Reference(target = Slot.TARGET) LoopHost host, @Reference NodeConfig config,
                            @Reference Contracts contracts, @Reference(target = Slot.TARGET) ClientCalls calls, @Reference LocalMember self,
                            @Reference(target = Slot.TARGET) PeerBook book, @Reference(target = Slot.TARGET) PeerCalls peerCalls,
-                           @Reference(target = Slot.TARGET) PeerLinks links, @Reference(target = Slot.TARGET) EngineSwaps swaps) {
+                           @Reference(target = Slot.TARGET) PeerLinks links, @Reference(target = Slot.TARGET) EngineSwaps swaps,
+                           @Reference(target = Slot.TARGET) Cluster cluster) {
         this.calls = calls;
         history = new RetryingHistory(keyspace);
         authors = contracts.slot(ChangeAuthors.class);
@@ -120,8 +122,9 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
         Interpretation interpretation = new Interpretation(this::interpreter, history, node::read);
         recorder = new RecorderThread(host, () -> RecorderThread.open(interpretation, node, config));
         purge = new ClusterPurge(new ClusterPurge.Member(config.name(), config.dataDirectory().toAbsolutePath(), this::awaitDeletions,
-                this::archive, this::snapshotsForRestore, swaps::previous, () -> archives.isEmpty() && ClusterPurge.asksForBackup(config.flags())),
-                recorder, new PeerPurges(self, book, peerCalls, links));
+                this::archive, this::snapshotsForRestore, () -> config.flags().getOrDefault("tenon-snapshot-dir", ""), swaps::previous,
+                () -> archives.isEmpty() && ClusterPurge.asksForBackup(config.flags())),
+                recorder, new PeerPurges(self, book, peerCalls, links, cluster));
         purgeEndpoint = new PurgeEndpoint(self, purge::runForPeer);
         timer.scheduleWithFixedDelay(this::expire, 1, 1, TimeUnit.MINUTES);
     }

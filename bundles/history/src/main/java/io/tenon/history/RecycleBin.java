@@ -122,7 +122,11 @@ final class RecycleBin {
 
     /** Opens a bin in the folder beside this one, with the same age and a part of the size. */
     RecycleBin openBeside(String name, int part) throws IOException {
-        return open(folder.resolveSibling(name), () -> new Limits(limits.get().bytes / part, limits.get().age));
+        return open(sibling(name), () -> new Limits(limits.get().bytes / part, limits.get().age));
+    }
+
+    Path sibling(String name) {
+        return folder.resolveSibling(name);
     }
 
     KeyRecovery.BinSize size() {

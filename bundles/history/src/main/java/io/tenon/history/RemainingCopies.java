@@ -11,13 +11,19 @@ import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Searches the places of one member that a purge cannot change for the purged values. A place that cannot be read counts as having them. Used once, by one
@@ -91,6 +97,40 @@ final class RemainingCopies {
         }
     }
 
+    /**
+     * Searches the files with the member's name that are in no listing: the schedule is off, the member has no record of them, or they are still being written.
+     *
+     * @param listed the snapshots that were searched
+     */
+    void searchUnlisted(Path folder, List<Saved> listed) throws InterruptedException {
+        Set<Path> searched = listed.stream().map(saved -> saved.file().normalize()).collect(Collectors.toSet());
+        try {
+            // In this order, because a file is renamed when it is complete.
+            for (Path part : snapshotsIn(folder, ".db.part")) {
+                add(Source.SNAPSHOT, "the unfinished snapshot " + part + " may get such values", "wait until it is complete, or remove it if it does not grow");
+            }
+            for (Path file : snapshotsIn(folder, ".db")) {
+                if (!searched.contains(file)) {
+                    searchDatabase(file, Source.SNAPSHOT, "remove that file, or move it away if it is of another cluster");
+                }
+            }
+        } catch (IOException | UncheckedIOException unreadable) {
+            checkInterrupt();
+            add(Source.SNAPSHOT, "the folder " + folder + " cannot be searched (" + unreadable + ")", "repair or remove it");
+        }
+    }
+
+    /** The bundle {@code backup}, which gives the files these names, does not run without its flags. */
+    private List<Path> snapshotsIn(Path folder, String ending) throws IOException {
+        if (Files.notExists(folder)) {
+            return List.of();
+        }
+        Pattern name = Pattern.compile(Pattern.quote(URLEncoder.encode(member, StandardCharsets.UTF_8)) + "-[0-9]{8}T[0-9]{6}Z" + Pattern.quote(ending));
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(file -> name.matcher(file.getFileName().toString()).matches()).sorted().toList();
+        }
+    }
+
     private boolean hasPurged(Saved saved) throws IOException {
         // A snapshot that was compacted after a deletion has none of its values.
         if (target instanceof PurgeTarget.Line line && saved.isOwn() && saved.firstRevision() >= line.lastRevision()) {
@@ -136,20 +176,21 @@ final class RemainingCopies {
         }
         try (DirectoryStream<Path> databases = Files.newDirectoryStream(folder, "*.imported")) {
             for (Path database : databases) {
-                searchDatabase(database);
+                searchDatabase(database, Source.DISPLACED, "remove that file");
             }
         }
     }
 
-    private void searchDatabase(Path database) throws InterruptedException {
+    private void searchDatabase(Path database, Source source, String remedy) throws InterruptedException {
         progress.accept("searching " + database);
+        String name = (source == Source.SNAPSHOT ? "the snapshot " : "the earlier database ") + database;
         try {
             if (hasPurged(database, Long.MAX_VALUE)) {
-                add(Source.DISPLACED, "the earlier database " + database + " has such values", "remove that file");
+                add(source, name + " has such values", remedy);
             }
         } catch (IOException | RefusedException unreadable) {
             checkInterrupt();
-            add(Source.DISPLACED, "the earlier database " + database + " cannot be searched (" + unreadable.getMessage() + ")", "remove that file");
+            add(source, name + " cannot be searched (" + unreadable.getMessage() + ")", remedy);
         }
     }
 

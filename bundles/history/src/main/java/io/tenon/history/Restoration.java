@@ -314,6 +314,11 @@ final class Restoration {
     private PlainUndo.Rule unlessInDoubt(ByteString key, long deletedRevision, PlainUndo.Rule rule) {
         return present -> {
             PlainUndo decision = rule.decide(present);
+            if (decision instanceof PlainUndo.Write(Kept version) && present.filter(version::hasContentOf).isEmpty()
+                    && filter.isUncheckedObject(version.read())) {
+                return new PlainUndo.Keep(Outcome.CONFLICT, "it looks like an object of Kubernetes, but its cluster or encoding is unknown; "
+                        + "--raw writes it unchecked");
+            }
             Optional<Doubt> later = decision instanceof PlainUndo.Write && present.isEmpty() ? sources.unread().find(key, deletedRevision) : Optional.empty();
             return later.isEmpty() ? decision : new PlainUndo.Keep(Outcome.CONFLICT, later.get().name()
                     + " may have deleted it again, and no source shows that; 'restore --key' writes it all the same", Detail.DELETED_LATER);
@@ -478,6 +483,8 @@ final class Restoration {
             throw refusal(StatusCode.INVALID_ARGUMENT, "an undo of lines needs at least one");
         }
         isAsked = group -> numbers.contains(group.number());
+        lines.stream().filter(line -> line.marks().isPurged())
+                .forEach(line -> unknown.add("a purge has removed keys from line " + line.number() + " for good"));
         Purpose purpose = lines.stream().anyMatch(Group::isOfSingleKeys) && options.into().isEmpty() ? Purpose.UNDO_DELETION : Purpose.RECREATE;
         long firstRevision = options.into().isPresent() ? 0 : lines.stream().mapToLong(Group::firstRevision).min().orElseThrow();
         Group line = lines.getFirst();

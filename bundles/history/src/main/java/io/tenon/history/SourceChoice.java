@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -242,7 +243,7 @@ final class SourceChoice {
      * @param mayBelong false for a key of an older snapshot that the deletion cannot have had
      */
     Opened deleted(Group group, Predicate<KeyValue> mayBelong, Handling handling) throws InterruptedException, IOException {
-        UndeletedKeys own = new UndeletedKeys(history, member.records().bin(), member.records().recorder().index(), group);
+        UndeletedKeys own = new UndeletedKeys(history, member.records().bin(), member.records().recorder(), group);
         boolean isUsed = false;
         try {
             boolean hasAny = own.gone() < group.keys();
@@ -330,9 +331,10 @@ final class SourceChoice {
     /** Reads the later deletions that the member has. Closes the keys if that fails. */
     private PastKey.Source unlessDeletedAgain(BackupKeys keys, Group group, Predicate<ByteString> isDeletedInSnapshot) throws IOException {
         Set<ByteString> later = new HashSet<>();
+        Consumer<ByteString> note = key -> Optional.of(key).filter(keys.names()::contains).ifPresent(_ -> later.add(ByteString.copyFrom(key.toByteArray())));
         try (DeletedValues values = new DeletedValues(history, member.records().bin(), group.lastRevision() + 1, history.revision())) {
-            values.forEachRemaining(deleted -> Optional.of(DeletionRecorder.keyValue(deleted).getKey()).filter(keys.names()::contains)
-                    .ifPresent(key -> later.add(ByteString.copyFrom(key.toByteArray()))));
+            values.forEachRemaining(deleted -> note.accept(DeletionRecorder.keyValue(deleted).getKey()));
+            member.records().recorder().visitLeased(group.lastRevision() + 1, (key, _) -> note.accept(key));
         } catch (IOException | RuntimeException failure) {
             keys.close();
             throw failure;

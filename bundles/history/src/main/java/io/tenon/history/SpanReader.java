@@ -224,10 +224,8 @@ final class SpanReader {
         if (!filter.isForObjects()) {
             readLeased();
         }
-        if (records.bin().purgedRevision() >= span.first()) {
-            unknown.add("a purge has removed values from the recycle bin, which then reached to revision " + records.bin().purgedRevision()
-                    + ". Deletions and changes of the purged keys up to that revision are not undone");
-        }
+        records.recorder().purges().lastRevisionOfValues(span, filter.prefixes()).ifPresent(last ->
+                unknown.add("a purge has removed values that keys had up to revision " + last + ", so their deletions and changes cannot be undone"));
         lacksDeletions = !unknown.isEmpty();
         if (filter.mayMatchObjects() && hasObjects()) {
             changeGaps = records.recorder().changes().bin().gaps(part.first(), compacted);
@@ -358,9 +356,10 @@ final class SpanReader {
                     }
                     traces.add(version, revision).deleteAt(revision);
                 } else {
-                    traces.find(version.getKey()).ifPresent(trace -> trace.noteOtherDeletion(revision));
+                    traces.noteOtherDeletion(version.getKey(), revision);
                 }
             });
+            records.recorder().visitLeased(from, traces::noteOtherDeletion);
         }
     }
 }

@@ -41,13 +41,14 @@ final class UndeletedKeys implements PastKey.Source, Closeable {
     private final long givenUp;
 
     /** @throws io.tenon.api.RefusedException the group has too many keys for the heap */
-    UndeletedKeys(KeyHistory history, RecycleBin bin, GroupIndex index, Group group) throws IOException {
+    UndeletedKeys(KeyHistory history, RecycleBin bin, DeletionRecorder recorder, Group group) throws IOException {
         this.history = history;
-        this.index = index;
+        index = recorder.index();
         this.group = group;
         hashes = readHashes(bin);
         revisions = new long[hashes.length];
         readDeletions(bin);
+        recorder.visitLeased(group.firstRevision(), this::noteEndOfLease);
         givenUp = gone() == 0 ? 0 : Math.min(gone(), bin.givenUp(group.firstRevision(), group.lastRevision(),
                 deleted -> index.contains(group, deleted.place().revision(), DeletionRecorder.keyValue(deleted).getKey())));
         values = new DeletedValues(history, bin, group.firstRevision(), group.lastRevision());
@@ -85,6 +86,13 @@ final class UndeletedKeys implements PastKey.Source, Closeable {
                     deletedAgain.set(at, !own);
                 }
             });
+        }
+    }
+
+    private void noteEndOfLease(ByteString key, long revision) {
+        int at = Arrays.binarySearch(hashes, hash(key));
+        if (at >= 0 && revision > revisions[at]) {
+            deletedAgain.set(at);
         }
     }
 

@@ -21,7 +21,8 @@ record UnreadDeletions(List<Doubt> doubts) {
     }
 
     /**
-     * A line has only its first and its last key, so every key between them is in doubt. Revisions that the member has never seen may have any key.
+     * A line has only its first and its last key, so every key between them is in doubt. Revisions that the member has never seen, or whose lines it
+     * has dropped, may have any key.
      *
      * @param unread ascending
      */
@@ -30,7 +31,10 @@ record UnreadDeletions(List<Doubt> doubts) {
                 .map(last -> new Doubt("line " + line.number(), last, line::spans)).stream());
         Stream<Doubt> unseen = recorder.unseen().stream().flatMap(span -> last(unread, span.from(), span.to())
                 .map(last -> new Doubt("the revisions " + span.from() + "-" + span.to() + ", which this member has not seen,", last, _ -> true)).stream());
-        return new UnreadDeletions(Stream.concat(lines, unseen).sorted(Comparator.comparingLong(Doubt::lastRevision).reversed()).toList());
+        Stream<Doubt> dropped = last(unread, 1, recorder.droppedRevision())
+                .map(last -> new Doubt("a line up to revision " + last + ", which this member has dropped,", last, _ -> true)).stream();
+        return new UnreadDeletions(Stream.of(lines, unseen, dropped).flatMap(doubts -> doubts)
+                .sorted(Comparator.comparingLong(Doubt::lastRevision).reversed()).toList());
     }
 
     /** The last unread revision from one to another. */

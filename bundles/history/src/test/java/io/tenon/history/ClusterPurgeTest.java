@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
+import io.tenon.api.cluster.Cluster;
 import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.history.PurgeResult;
 import io.tenon.api.history.RestoreRequest.Mode;
@@ -27,10 +28,13 @@ import io.tenon.spi.transport.PeerBook;
 import io.tenon.spi.transport.PeerLinks;
 import io.tenon.spi.transport.PeerRequest;
 import io.tenon.spi.transport.PeerVersion;
+import io.tenon.wire.etcdserverpb.Member;
+import io.tenon.wire.etcdserverpb.MemberListResponse;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.LongBuffer;
@@ -75,6 +79,7 @@ class ClusterPurgeTest {
         final List<Saved> snapshots = new ArrayList<>();
         ClusterPurge.CatchUp catchUp = Optional::empty;
         Optional<HistoryArchive> archive = Optional.empty();
+        String snapshotFolder = "";
         Optional<PreviousStore> previous = Optional.empty();
         Map<String, String> flagsOfStoppedBackup = Map.of("tenon-backup-url", "", "tenon-snapshot-every", "0s");
 
@@ -88,9 +93,9 @@ class ClusterPurgeTest {
             LocalMember self = new LocalMember(id, CLUSTER);
             var page = new PeerBook.Page(List.of(new PeerAddress(1, List.of()), new PeerAddress(2, List.of(URI.create("http://second")))), Set.of());
             var peers = new PeerPurges(self, fake(PeerBook.class, (_, _, _) -> page), (_, request, _, reply) -> port.accept(request, reply),
-                    fake(PeerLinks.class, (_, _, _) -> Optional.of(new PeerVersion(program, 3, 5))));
+                    fake(PeerLinks.class, (_, _, _) -> Optional.of(new PeerVersion(program, 3, 5))), fake(Cluster.class, ClusterPurgeTest::listMembers));
             purge = new ClusterPurge(new ClusterPurge.Member(name, data, () -> catchUp.await(), () -> archive, () -> new Listing(snapshots, List.of()),
-                    () -> previous, () -> ClusterPurge.asksForBackup(flagsOfStoppedBackup)), thread, peers);
+                    () -> snapshotFolder, () -> previous, () -> ClusterPurge.asksForBackup(flagsOfStoppedBackup)), thread, peers);
             endpoint = new PurgeEndpoint(self, purge::runForPeer);
         }
 
@@ -101,6 +106,12 @@ class ClusterPurgeTest {
 
     private static <T> T fake(Class<T> type, InvocationHandler handler) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    @SuppressWarnings("unchecked")
+    private static Object listMembers(Object cluster, Method method, Object[] arguments) {
+        ((Reply<MemberListResponse>) arguments[2]).accept(MemberListResponse.newBuilder().addMembers(Member.newBuilder().setID(2).setName("second")).build());
+        return null;
     }
 
     /** The line of the token has another key, a range between the two, and the number 2 on the first member, and 3 on the second. */
@@ -148,7 +159,7 @@ class ClusterPurgeTest {
     void lineStaysUntilAMemberThatWasDownHasPurgedIt() throws InterruptedException, IOException {
         var running = port;
         port = (_, reply) -> reply.refuse(Refusal.of(StatusCode.UNAVAILABLE, "connection refused"));
-        assertEquals(List.of("2 MEMBER"), remaining(new PurgeRequest.Group(2)));
+        assertEquals(List.of("second MEMBER"), remaining(new PurgeRequest.Group(2)));
         assertEquals(List.of(4L, 6L), List.of(first.values(), second.values()));
         first.files.open.recorder().expire(Instant.now().plus(Duration.ofDays(1)));
         first.files.open.recorder().forget(_ -> false);
@@ -164,7 +175,7 @@ class ClusterPurgeTest {
     @Test
     void onlyAMemberOfEtcdMayLackThePath() throws InterruptedException {
         port = (_, reply) -> reply.accept(PeerAnswer.text(404, "404 page not found"));
-        assertEquals(List.of("2 MEMBER"), remaining(TOKEN));
+        assertEquals(List.of("second MEMBER"), remaining(TOKEN));
         program = PeerVersion.Program.ETCD;
         assertEquals(List.of(), remaining(TOKEN));
     }
@@ -180,7 +191,7 @@ class ClusterPurgeTest {
     void failureOrNonsenseOfAMemberIsNoSuccess() throws InterruptedException {
         for (PeerAnswer answer : List.of(PeerAnswer.text(503, "not served at the moment"), PeerAnswer.text(200, "ok"))) {
             port = (_, reply) -> reply.accept(answer);
-            assertEquals(List.of("2 MEMBER"), remaining(TOKEN));
+            assertEquals(List.of("second MEMBER"), remaining(TOKEN));
         }
     }
 
@@ -230,6 +241,27 @@ class ClusterPurgeTest {
         String reason = purge(TOKEN, Mode.WRITE).remaining().getFirst().reason();
         assertEquals("the scheduled snapshot " + first.snapshots.getLast().file() + " has such values", reason);
         Files.writeString(first.snapshots.getLast().file(), "damaged");
+        assertEquals(List.of("first SNAPSHOT"), remaining(TOKEN));
+    }
+
+    @Test
+    void snapshotsThatNoScheduleListsAreSearched() throws InterruptedException, IOException {
+        Path inside = Files.createDirectory(second.data.resolve("snapshots"));
+        Path outside = Files.createDirectory(folder.resolve("outside"));
+        second.snapshotFolder = outside.toString();
+        Files.move(snapshot("/other/a", "hunter2").file(), inside.resolve("second-20260102T030405Z.db"));
+        Files.move(snapshot("/app/token", "hunter2").file(), outside.resolve("second-2-20260102T030405Z.db"));
+        assertEquals(List.of(), remaining(TOKEN));
+        Files.move(snapshot("/app/token", "hunter2").file(), inside.resolve("second-20260102T030406Z.db"));
+        Path file = Files.move(snapshot("/app/token", "hunter2").file(), outside.resolve("second-20260102T030405Z.db"));
+        assertEquals(List.of("second SNAPSHOT", "second SNAPSHOT"), remaining(TOKEN));
+        second.snapshots.add(new Saved(file, Instant.EPOCH, 1, 2, true));
+        assertEquals(2, remaining(TOKEN).size(), "a listed file is named once");
+    }
+
+    @Test
+    void snapshotThatIsBeingWrittenIsNoSuccess() throws InterruptedException, IOException {
+        Files.createFile(Files.createDirectory(first.data.resolve("snapshots")).resolve("first-20260102T030405Z.db.part"));
         assertEquals(List.of("first SNAPSHOT"), remaining(TOKEN));
     }
 

@@ -124,7 +124,8 @@ class GroupMarksTest {
             Files.copy(golden, folder.resolve("deletions"));
         }
         try (GroupFile file = GroupFile.open(folder)) {
-            assertEquals(List.of(Marks.ROUTINE, new Marks(false, Undone.PARTLY), new Marks(false, Undone.YES), Marks.NONE), marks(file.groups().all()));
+            assertEquals(List.of(Marks.ROUTINE, new Marks(false, Undone.PARTLY, false), new Marks(false, Undone.YES, false), Marks.NONE),
+                    marks(file.groups().all()));
             assertTrue(file.groups().nextNumber() == 5 && file.groups().all().getFirst().first().equals(key("pods/n1/a")));
         }
     }

@@ -116,7 +116,7 @@ class GroupRetentionTest {
                         new Action("1 jobs/shop/secret-name", "Job shop/secret-name", "shop"));
             }
             KeyPurge purge = new KeyPurge(target, groups.all(), new GroupIndex(groups.all(), _ -> true), revision);
-            purge.plan(member.open.bin(), member.open.recorder().earlier());
+            purge.plan(member.open.bin(), member.open.recorder().earlier(), member.open.recorder().leasedNames());
             purge.change(groups);
             assertEquals(List.of(), groups.all());
         }

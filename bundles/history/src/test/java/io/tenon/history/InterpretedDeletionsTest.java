@@ -148,7 +148,7 @@ class InterpretedDeletionsTest {
         List<String> lines = new ArrayList<>();
         for (Group group : recorder.groups()) {
             StringBuilder line = new StringBuilder(group.cause().map(DeletedGroups.Cause::title).orElse("routine"));
-            try (UndeletedKeys keys = new UndeletedKeys(history, bin, recorder.index(), group)) {
+            try (UndeletedKeys keys = new UndeletedKeys(history, bin, recorder, group)) {
                 for (var key = keys.next(); key.isPresent(); key = keys.next()) {
                     line.append(' ').append(key.get().kv().getKey().toStringUtf8());
                 }

@@ -8,65 +8,29 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
-import io.tenon.api.history.ChangeAuthors;
-import io.tenon.api.history.RestoreCounts;
-import io.tenon.api.history.RestoreItem;
-import io.tenon.api.history.RestoreListener;
-import io.tenon.api.history.RestoreOptions;
 import io.tenon.api.history.RestoreOptions.Handling;
 import io.tenon.api.history.RestoreRequest;
-import io.tenon.api.history.RestoreRequest.Leaseless;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.history.RestoreRequest.Revisions;
 import io.tenon.api.history.RestoreResult;
-import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.HistoryKeeper.Deletion;
-import io.tenon.spi.history.HistoryKeeper.News;
-import io.tenon.spi.history.HistoryKeeper.Timing;
-import io.tenon.spi.history.KeyInterpreter;
-import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.TreeMap;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A restore of compacted revisions says what differs, and what it cannot know. */
-class RestoreTargetsTest {
-    @TempDir
-    private Path folder;
-    private final PastDeletions history = new PastDeletions();
-    private final LoggedKeyspace keyspace = new LoggedKeyspace();
-    private final Map<String, KeyValue> live = new TreeMap<>();
-    private final List<String> told = new ArrayList<>();
-    private Optional<KeyInterpreter> interpreter = Optional.of(new WithoutUndo());
-    private Runnable onRange = () -> { };
-    private RestoreRequest.Created created = RestoreRequest.Created.KEEP;
-    private Mode mode = Mode.WRITE;
-    private Optional<HistoryArchive> archive = Optional.empty();
-    private long revision = 1;
-    private long toldRevision;
-    private RecorderThread.Opened open;
+class RestoreTargetsTest extends RestoringMember {
 
     /** As its superclass, but follows the changes, and takes each value for a secret. */
     private static final class OfSecrets extends WithoutUndo {
@@ -81,118 +45,8 @@ class RestoreTargetsTest {
         }
     }
 
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
-    }
-
-    @BeforeEach
-    void start() throws IOException {
-        RecycleBin.Limits limits = new RecycleBin.Limits(64 << 10, Duration.ofHours(1));
-        RecycleBin bin = RecycleBin.open(folder.resolve("bin"), limits);
-        RevisionTimes times = new RevisionTimes(folder, 1 << 20);
-        var earlier = new EarlierVersions(new Interpretation(() -> interpreter, history, this::readRange), RecycleBin.open(folder.resolve("earlier"), limits),
-                RecycleBin.open(folder.resolve("changes"), limits));
-        var files = new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder));
-        open = new RecorderThread.Opened(new DeletionRecorder(history, () -> _ -> true, files, earlier), times, bin);
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        open.recorder().close();
-    }
-
-    /** Each range of these tests has all keys. */
-    private void readRange(RangeRequest range, Consumer<KeyValue> visitor) {
-        onRange.run();
-        live.values().stream().filter(kv -> kv.getModRevision() >= range.getMinModRevision()).forEach(visitor);
-    }
-
-    private long put(String key, String value) {
-        KeyValue before = live.getOrDefault(key, KeyValue.newBuilder().setKey(bytes(key)).setCreateRevision(revision + 1).build());
-        live.put(key, before.toBuilder().setValue(bytes(value)).setModRevision(++revision).setVersion(before.getVersion() + 1).build());
-        history.versions.add(live.get(key));
-        return revision;
-    }
-
-    /** The key was written in the revision before. */
-    private long delete(String key) throws IOException {
-        history.add(Place.of(++revision), live.remove(key).toBuilder());
-        tell(List.of(new Deletion(revision, 1, bytes(key), bytes(key), HistoryKeeper.Request.KEY, "")));
-        return revision;
-    }
-
-    /** The key goes with its lease, for which the member records no line. */
-    private long expire(String key) {
-        history.add(Place.of(++revision), live.remove(key).toBuilder().setLease(7));
-        return revision;
-    }
-
-    /** Deletes keys by one request, which is a line of its own. */
-    private long deleteRange(String... keys) throws IOException {
-        revision++;
-        for (int sub = 0; sub < keys.length; sub++) {
-            history.add(new Place(revision, sub), live.remove(keys[sub]).toBuilder());
-        }
-        tell(List.of(new Deletion(revision, keys.length, bytes(keys[0]), bytes(keys[keys.length - 1]), HistoryKeeper.Request.RANGE, "")));
-        return revision;
-    }
-
-    /** @param methods answer by their arguments */
-    private static <T> T fake(Class<T> type, Map<String, Function<Object[], Object>> methods) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type},
-                (_, method, arguments) -> methods.get(method.getName()).apply(arguments)));
-    }
-
-    private static List<String> differences(RestoreResult result) {
-        return result.differences().stream().map(item -> item.key().toStringUtf8() + " " + item.detail()).toList();
-    }
-
-    private RestoreResult undoLines(Long... numbers) throws InterruptedException, IOException {
-        return undo(new RestoreRequest.Lines(List.of(numbers)), Handling.INTERPRETED);
-    }
-
-    private void tell(List<Deletion> deletions) throws IOException {
-        open.recorder().record(new News(toldRevision, revision, deletions, Timing.LIVE), revision);
-        toldRevision = revision;
-    }
-
-    private void compact() throws IOException {
-        tell(List.of());
-        open.recorder().save(revision);
-        history.readable = revision + 1;
-        history.versions.retainAll(live.values());
-    }
-
-    private RestoreResult undo(long only, Handling handling) throws InterruptedException, IOException {
-        return undo(new Revisions(only, only), handling);
-    }
-
     private Optional<Revisions> revisionsOf(long sinceSeconds, long untilSeconds) throws InterruptedException, IOException {
         return undo(new RestoreRequest.Span(Instant.ofEpochSecond(sinceSeconds), Optional.of(Instant.ofEpochSecond(untilSeconds))), Handling.RAW).revisions();
-    }
-
-    private RestoreResult undo(RestoreRequest.Target target, Handling handling) throws InterruptedException, IOException {
-        var member = new Restoration.Member(keyspace.node(), open, folder, new ReentrantLock(), archive,
-                () -> new ScheduledSnapshots.Listing(List.of(), List.of()), fake(ChangeAuthors.class, Map.of()));
-        var request = new RestoreRequest(target, RestoreRequest.Filter.ALL, mode, Leaseless.LEAVE_OUT, created);
-        var options = new RestoreOptions(Optional.empty(), Optional.empty(), handling, Duration.ZERO, Optional.empty(), OptionalLong.empty(),
-                RestoreOptions.Leased.LEAVE);
-        return new Restoration(member, request, options, new RestoreListener() {
-            @Override
-            public void onProgress(RestoreCounts soFar) {
-                // Only the outcomes and notes are checked.
-            }
-
-            @Override
-            public void onItem(RestoreItem item) {
-                told.add(item.outcome() + " " + item.key().toStringUtf8());
-            }
-
-            @Override
-            public void onNote(String sentence) {
-                told.add(sentence);
-            }
-        }).run(Optional.empty());
     }
 
     @Test
@@ -228,6 +82,29 @@ class RestoreTargetsTest {
         assertEquals(List.of(), keyspace.revisions);
         undo(deleted, Handling.RAW);
         assertEquals(List.of("/app/web"), keyspace.revisions);
+    }
+
+    @Test
+    void objectOfAnUnknownInstallationNeedsRaw() throws Exception {
+        interpreter = Optional.of(new WithoutUndo() {
+            @Override
+            public Optional<ByteString> installationKey() {
+                return Optional.of(bytes("root"));
+            }
+
+            @Override
+            public boolean needsOwnRevision(KeyValue stored) {
+                return stored.getValue().equals(bytes("object"));
+            }
+        });
+        put("/tenant/a", "object");
+        put("/tenant/b", "plain");
+        deleteRange("/tenant/a", "/tenant/b");
+        compact();
+        assertEquals(List.of("/tenant/a NONE"), differences(undoLines(1L)));
+        assertEquals(List.of("/tenant/b"), keyspace.revisions);
+        assertTrue(undo(new RestoreRequest.Lines(List.of(1L)), Handling.RAW).isComplete());
+        assertEquals(Optional.of("object"), keyspace.value("/tenant/a"));
     }
 
     @Test

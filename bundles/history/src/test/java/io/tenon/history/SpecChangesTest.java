@@ -342,19 +342,6 @@ class SpecChangesTest {
     }
 
     @Test
-    void deletionsThatLostTheirRecordAreAGap() throws IOException {
-        compact(); // only the first one looks for the rows of these deletions
-        List<Deletion> deletions = new ArrayList<>();
-        while (deletions.size() <= DeletedGroups.MOST_GROUPS) {
-            ByteString key = bytes("/" + ++revision + "/" + revision + "/key");
-            deletions.add(new Deletion(revision, 1, key, key, HistoryKeeper.Request.KEY, ""));
-        }
-        tell(deletions);
-        compact();
-        assertEquals(List.of(new Span(2, open.recorder().groups().getFirst().firstRevision() - 1)), open.bin().gaps(1, revision));
-    }
-
-    @Test
     void fullBinIsCompleteOnlyForTheChangesThatItHas() throws IOException {
         for (int number = 0; number < 100; number++) {
             put("/app/a", number + " " + "x".repeat(1000));
@@ -407,7 +394,7 @@ class SpecChangesTest {
         assertEquals("/app/pods/44", deletedKeys().getLast());
         assertTrue(open.bin().size().sizeBytes() <= BIN_BYTES);
         assertEquals(List.of(), open.bin().gaps(1, revision));
-        try (UndeletedKeys keys = new UndeletedKeys(history, open.bin(), open.recorder().index(), open.recorder().groups().getFirst())) {
+        try (UndeletedKeys keys = new UndeletedKeys(history, open.bin(), open.recorder(), open.recorder().groups().getFirst())) {
             assertEquals(List.of(1L, 1L, 0L), List.of(keys.gone(), keys.goneButUnwanted(Handling.INTERPRETED), keys.goneButUnwanted(Handling.RAW)));
         }
     }

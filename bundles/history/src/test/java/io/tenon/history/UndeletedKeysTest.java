@@ -31,7 +31,7 @@ class UndeletedKeysTest {
 
     private UndeletedKeys keysOfFirstDeletion() throws IOException {
         DeletionRecorder recorder = member.open.recorder();
-        return new UndeletedKeys(member.history, member.open.bin(), recorder.index(), DeletedGroups.numbered(recorder.groups(), 1));
+        return new UndeletedKeys(member.history, member.open.bin(), recorder, DeletedGroups.numbered(recorder.groups(), 1));
     }
 
     private List<String> wanted() throws IOException {

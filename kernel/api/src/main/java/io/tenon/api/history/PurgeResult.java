@@ -34,7 +34,7 @@ public record PurgeResult(long values, long bytes, long records, long notCompact
     /**
      * A place that has the values, or could not be searched.
      *
-     * @param member its name; its id if it has not answered
+     * @param member its name; its id if it has never started
      * @param reason a part of a sentence, which names the place
      * @param remedy what the operator does before the purge is repeated
      */

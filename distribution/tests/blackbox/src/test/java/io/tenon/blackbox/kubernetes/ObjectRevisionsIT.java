@@ -39,7 +39,7 @@ class ObjectRevisionsIT {
             awaitInterpreter(server, client);
             deleteAndRestore(server, "/registry/", 600, "");
             deleteAndRestore(server, "/registry/", 100, " --raw");
-            deleteAndRestore(server, "/other-etcd-prefix/", 100, "");
+            deleteAndRestore(server, "/other-etcd-prefix/", 100, " --raw");
         }
     }
 
@@ -60,10 +60,10 @@ class ObjectRevisionsIT {
             awaitInterpreter(follower, client);
             restoreWhileLeaderIsKilled(follower, byRole.getLast());
             byRole.get(1).stop();
-            for (String command : List.of("deleted", "undelete 1")) {
-                String answer = follower.shell().run(command).ok();
-                assertTrue(answer.contains("warning: this member reaches no quorum"), answer);
-            }
+            var list = follower.shell().run("deleted");
+            assertTrue(list.exitCode() == 1 && list.output().contains("INCOMPLETE: this member reaches no quorum"), list::output);
+            String preview = follower.shell().run("undelete 1").ok();
+            assertTrue(preview.contains("warning: this member reaches no quorum"), preview);
         }
     }
 
