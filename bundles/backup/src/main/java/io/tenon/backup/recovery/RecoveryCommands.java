@@ -132,10 +132,12 @@ public final class RecoveryCommands {
             return new OpenBackup.Choice(backup.timelineOf(point), point);
         }
 
-        private static void requireKnownTime(RecoveredState state) throws CommandException {
+        /** The advice names the timeline, because a time selects one and a revision does not. */
+        private static void requireKnownTime(RecoveredState state, Timeline timeline) throws CommandException {
             if (!state.timeDoubts().isEmpty()) {
                 throw new CommandException("the state at that time is not known: " + String.join("; ", state.timeDoubts())
-                        + ". To take the last state that is dated before that time, use --revision " + state.point().revision() + " instead of --at");
+                        + ". To take the last state that is dated before that time, use --revision " + state.point().revision()
+                        + " --timeline " + timeline.name() + " instead of --at");
             }
         }
 
@@ -158,7 +160,7 @@ public final class RecoveryCommands {
                 long highestRevision = backup.highestRevision();
                 Recovery recovery = new Recovery(timeline, output.toAbsolutePath().getParent(), new Progress(call::progress));
                 try (RecoveredState state = recovery.stateAt(point, ByteString.EMPTY)) {
-                    requireKnownTime(state);
+                    requireKnownTime(state, timeline);
                     SnapshotTrailer.write(state::writeDatabase, snapshot.stream());
                     snapshot.finish();
                     call.progress("");

@@ -17,9 +17,12 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,14 +60,15 @@ class RestorePointTest {
         }
     }
 
-    private int restore(String option, String value) throws IOException {
+    private int restore(Map<String, String> options) throws IOException {
         var discarded = new PrintWriter(Writer.nullWriter());
-        Map<String, String> values = Map.of("URL", folder.resolve("backup").toString(), "--output", folder.resolve("snapshot.db").toString(), option, value);
+        Map<String, String> values = new HashMap<>(options);
+        values.putAll(Map.of("URL", folder.resolve("backup").toString(), "--output", folder.resolve("snapshot.db").toString()));
         return new RecoveryCommands.RestorePoint().run(new Call(values, List.of(), InputStream.nullInputStream(), discarded, discarded));
     }
 
     private int restoreAt(long index) throws IOException {
-        return restore("--at", Instant.ofEpochMilli(ModelCluster.millis(index)).toString());
+        return restore(Map.of("--at", Instant.ofEpochMilli(ModelCluster.millis(index)).toString()));
     }
 
     @Test
@@ -75,8 +79,9 @@ class RestorePointTest {
     @Test
     void timeWithinTheBridgeIsRefusedWithARevisionThatWorks() throws IOException {
         String refusal = assertThrows(CommandException.class, () -> restoreAt(70)).getMessage();
-        assertTrue(refusal.contains("use --revision " + cluster.revision(40) + " "), refusal);
+        Matcher advice = Pattern.compile("use --revision " + cluster.revision(40) + " --timeline (\\S+) ").matcher(refusal);
+        assertTrue(advice.find(), refusal);
         assertFalse(Files.exists(folder.resolve("snapshot.db")));
-        assertEquals(0, restore("--revision", String.valueOf(cluster.revision(40))));
+        assertEquals(0, restore(Map.of("--revision", String.valueOf(cluster.revision(40)), "--timeline", advice.group(1))));
     }
 }
