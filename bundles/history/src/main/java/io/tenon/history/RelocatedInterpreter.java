@@ -200,6 +200,11 @@ record RelocatedInterpreter(KeyInterpreter original, ByteString prefix) implemen
     }
 
     @Override
+    public boolean isOwnValue(ByteString value) {
+        return original.isOwnValue(value);
+    }
+
+    @Override
     public Optional<ByteString> installationKey() {
         return original.installationKey();
     }

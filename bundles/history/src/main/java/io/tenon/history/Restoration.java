@@ -310,8 +310,7 @@ final class Restoration {
         }
     }
 
-    /** An absent key stays away if a deletion that no source has shown may have removed it after this revision. */
-    private PlainUndo.Rule unlessInDoubt(ByteString key, long deletedRevision, PlainUndo.Rule rule) {
+    private PlainUndo.Rule unlessUnchecked(PlainUndo.Rule rule) {
         return present -> {
             PlainUndo decision = rule.decide(present);
             if (decision instanceof PlainUndo.Write(Kept version) && present.filter(version::hasContentOf).isEmpty()
@@ -319,6 +318,14 @@ final class Restoration {
                 return new PlainUndo.Keep(Outcome.CONFLICT, "it looks like an object of Kubernetes, but its cluster or encoding is unknown; "
                         + "--raw writes it unchecked");
             }
+            return decision;
+        };
+    }
+
+    /** An absent key stays away if a deletion that no source has shown may have removed it after this revision. */
+    private PlainUndo.Rule unlessInDoubt(ByteString key, long deletedRevision, PlainUndo.Rule rule) {
+        return present -> {
+            PlainUndo decision = unlessUnchecked(rule).decide(present);
             Optional<Doubt> later = decision instanceof PlainUndo.Write && present.isEmpty() ? sources.unread().find(key, deletedRevision) : Optional.empty();
             return later.isEmpty() ? decision : new PlainUndo.Keep(Outcome.CONFLICT, later.get().name()
                     + " may have deleted it again, and no source shows that; 'restore --key' writes it all the same", Detail.DELETED_LATER);
@@ -540,7 +547,7 @@ final class Restoration {
         if (filter.objectKind(version).isPresent()) {
             return planner(Purpose.ROLL_BACK, 0, List.of(new RestorePlan.Candidate(key, filter.kind(version), List.of(wanted.until(Long.MAX_VALUE)))));
         }
-        add(key, filter.kind(version), _ -> new PlainUndo.Write(wanted));
+        add(key, filter.kind(version), unlessUnchecked(_ -> new PlainUndo.Write(wanted)));
         return List::of;
     }
 

@@ -112,13 +112,10 @@ final class UndoFilter {
         return Optional.of(kind(version)).filter(kind -> !kind.isEmpty() && options.handling() == RestoreOptions.Handling.INTERPRETED);
     }
 
-    /**
-     * Whether a version would skip checks that the operator has not turned off: it looks like an object, but is of an unknown installation or cannot be read.
-     * Only an interpreter that finds installations tells objects by their values.
-     */
+    /** Whether a version would skip checks that the operator has not turned off: it is an object, but of an unknown installation, or cannot be read. */
     boolean isUncheckedObject(KeyValue version) {
         return options.handling() == RestoreOptions.Handling.INTERPRETED && kind(version).isEmpty()
-                && installations.interpreter().filter(known -> known.installationKey().isPresent() && known.needsOwnRevision(version)).isPresent();
+                && installations.interpreter().filter(known -> known.isOwnValue(version.getValue())).isPresent();
     }
 
     Phase phase(KeyValue version) {

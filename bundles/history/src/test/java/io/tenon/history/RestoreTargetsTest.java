@@ -93,13 +93,14 @@ class RestoreTargetsTest extends RestoringMember {
             }
 
             @Override
-            public boolean needsOwnRevision(KeyValue stored) {
-                return stored.getValue().equals(bytes("object"));
+            public boolean isOwnValue(ByteString value) {
+                return value.equals(bytes("object"));
             }
         });
-        put("/tenant/a", "object");
+        long written = put("/tenant/a", "object");
         put("/tenant/b", "plain");
         deleteRange("/tenant/a", "/tenant/b");
+        assertEquals(List.of("/tenant/a NONE"), differences(undo(new RestoreRequest.Version(bytes("/tenant/a"), written), Handling.INTERPRETED)));
         compact();
         assertEquals(List.of("/tenant/a NONE"), differences(undoLines(1L)));
         assertEquals(List.of("/tenant/b"), keyspace.revisions);

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.osgi.service.component.annotations.Component;
 
@@ -166,9 +167,23 @@ public final class KubernetesInterpreter implements KeyInterpreter {
     /** Goes by the value alone, because kube-apiserver may run with another {@code --etcd-prefix}. */
     @Override
     public boolean needsOwnRevision(KeyValue stored) {
-        ByteString value = stored.getValue();
+        return isObject(stored.getValue(), _ -> true);
+    }
+
+    /**
+     * Calico and other programs store JSON with the same fields. But kube-apiserver gives each object a UID, and each custom resource a generation. The groups
+     * of the built-in kinds have no dot, or end with {@code .k8s.io}.
+     */
+    @Override
+    public boolean isOwnValue(ByteString value) {
+        return isObject(value, object -> !object.metadata().text("uid").isEmpty()
+                && (!object.metadata().text("generation").isEmpty() || !object.apiVersion().contains(".") || object.apiVersion().contains(".k8s.io/")));
+    }
+
+    /** @param countsAsJson asked for an object in JSON */
+    private static boolean isObject(ByteString value, Predicate<StoredObject> countsAsJson) {
         try {
-            return MAGICS.stream().anyMatch(value::startsWith) || StoredObject.of(value).isPresent();
+            return MAGICS.stream().anyMatch(value::startsWith) || StoredObject.of(value).filter(countsAsJson).isPresent();
         } catch (MalformedObjectException malformed) {
             // Kubernetes did not write this value.
             return false;

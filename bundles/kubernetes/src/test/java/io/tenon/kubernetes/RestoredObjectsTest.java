@@ -37,6 +37,22 @@ class RestoredObjectsTest {
         return new RestorePlan.Candidate(FakeCluster.key(path), kind, List.of(new RestorePlan.Version(5, Long.MAX_VALUE, stored(path, value)::getValue)));
     }
 
+    private static String json(String apiVersion, String metadata) {
+        return "{'kind':'Thing','apiVersion':'%s','metadata':{'name':'a'%s}}".formatted(apiVersion, metadata).replace('\'', '"');
+    }
+
+    @Test
+    void jsonOfCalicoAndManifestsAreNoValuesOfKubernetes() {
+        String uid = ",'uid':'u'";
+        for (String value : List.of("k8s\0x", "k8s:enc:kms:v2:name:x", json("example.com/v1", uid + ",'generation':1"), json("v1", uid),
+                json("rbac.authorization.k8s.io/v1", uid))) {
+            assertTrue(interpreter.isOwnValue(ByteString.copyFromUtf8(value)), value);
+        }
+        for (String value : List.of(json("projectcalico.org/v3", uid), json("apps/v1", ""), "text", "{\"broken")) {
+            assertFalse(interpreter.isOwnValue(ByteString.copyFromUtf8(value)), value);
+        }
+    }
+
     @Test
     void objectsBelowAnyPrefixNeedTheirOwnRevision() {
         KeyValue.Builder other = KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("/second-cluster/widgets/shop/w"));

@@ -135,6 +135,14 @@ public interface KeyInterpreter {
     }
 
     /**
+     * Whether the application has written this value, whatever its key. If such a key has no {@link #kind}, a restore cannot check it, and writes it only with
+     * {@code --raw}. Does not fail for any value.
+     */
+    default boolean isOwnValue(ByteString value) {
+        return false;
+    }
+
+    /**
      * Whether the first two writes of a unit should be one transaction, so that no client can come between them. No watcher of the application may see both
      * keys. They are written one after the other if the limits of a request demand it, or if that transaction fails.
      */
