@@ -202,7 +202,7 @@ public final class NodeParts {
 
     private boolean isHeapBusy(RequestKind kind, InternalRaftRequest request) {
         StateMemory memory = stateMemory();
-        long waitingBytes = pipeline.waitingStateBytes() + (storage.engineHeapBytes() > 0 ? pipeline.waitingBytes() : 0);
+        long waitingBytes = pipeline.uncountedStateBytes() + (storage.engineHeapBytes() > 0 ? pipeline.uncountedRowBytes() : 0);
         // While the alarm waits for a compaction, nothing else would stop small puts.
         return applyLoop.awaitsHeap()
                 || (memory.awaitsCompaction() || waitingBytes > memory.maxWaitingBytes(members().size())) && QuotaGate.addedHeapBytes(kind, request) > 0;

@@ -528,6 +528,7 @@ public final class ApplyLoop implements Loop, CommitSink {
         shown = applied.index();
         machines.membershipInPlace().ifPresent(onMembers);
         memory.update(machines.neededHeapBytes() + storage.engineHeapBytes(), machines.keyspace().isCompacting() || storage.willFreeHeap());
+        pipeline.onStateCounted(storage.unsavedBytes());
         onPublish.run();
     }
 

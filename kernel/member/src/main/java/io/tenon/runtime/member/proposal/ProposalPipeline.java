@@ -64,6 +64,9 @@ public final class ProposalPipeline {
     private final LongAdder failed = new LongAdder();
     private final SlowRequestRecorder slow;
     private volatile boolean stopped;
+    /** The estimates for requests that were taken, and that the size of the state does not include yet. Written by the apply loop alone. */
+    private volatile long takenStateBytes;
+    private volatile long takenRowBytes;
     /** Owned by the apply loop. All answers of a step share one reading of the clock. */
     private boolean answering = true;
     private long answeredNanos;
@@ -265,9 +268,26 @@ public final class ProposalPipeline {
             return Optional.empty();
         }
         Optional<PendingRequest> taken = Optional.ofNullable(waiting.get(RequestCodec.idOf(data))).filter(pending -> isSame(pending.data(), data))
-                .filter(this::remove);
+                .filter(this::removeTaken);
         taken.ifPresent(PendingRequest::taken);
         return taken;
+    }
+
+    private boolean removeTaken(PendingRequest pending) {
+        countTaken(pending.content, 1);
+        return remove(pending);
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
+    private void countTaken(Content content, int sign) {
+        takenStateBytes += sign * content.stateBytes;
+        takenRowBytes += sign * content.heapBytes;
+    }
+
+    /** The size of the state now includes all applied requests, except for their rows that the engine has not saved. Called on the apply loop. */
+    public void onStateCounted(long unsavedRowBytes) {
+        takenStateBytes = 0;
+        takenRowBytes = unsavedRowBytes;
     }
 
     /** On a follower the entry is a part of a frame, and protobuf would compare such a part byte by byte. */
@@ -279,6 +299,7 @@ public final class ProposalPipeline {
     public void putBack(PendingRequest pending) {
         answering = true; // the next entry does not follow the last one at once, so the clock must be read
         add(pending);
+        countTaken(pending.content, -1);
     }
 
     /**
@@ -359,9 +380,14 @@ public final class ProposalPipeline {
         return memory.usedBytes();
     }
 
-    /** An estimate of the state that the waiting requests will add. Thread-safe. */
-    public long waitingStateBytes() {
-        return waitingStateBytes.get();
+    /** An estimate of what the waiting and just applied requests will add to the size of the state. Thread-safe. */
+    public long uncountedStateBytes() {
+        return waitingStateBytes.get() + takenStateBytes;
+    }
+
+    /** The same for the rows of the engine. Thread-safe. */
+    public long uncountedRowBytes() {
+        return waitingBytes() + takenRowBytes;
     }
 
     /** Requests that got "too many requests" instead of being proposed. Thread-safe. */

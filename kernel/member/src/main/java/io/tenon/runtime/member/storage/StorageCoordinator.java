@@ -435,6 +435,11 @@ public final class StorageCoordinator {
         sink.gauge("tenon_storage_unsaved_bytes", "Rows that are applied and wait for the storage engine.", sealedBytes.get());
     }
 
+    /** The bytes of all batches that the engine has not saved, with the open one. */
+    public long unsavedBytes() {
+        return sealedBytes.get() + open().heldBytes();
+    }
+
     /** The bytes of the batches that wait for the engine. Thread-safe. */
     public long sealedBytes() {
         return sealedBytes.get();

@@ -24,6 +24,7 @@ import io.tenon.runtime.member.storage.ChangeBuffer;
 import io.tenon.runtime.member.storage.FakeEngineSession;
 import io.tenon.runtime.member.storage.StorageCoordinator;
 import io.tenon.spi.state.MembershipPort;
+import io.tenon.spi.storage.Bucket;
 import io.tenon.testkit.ManualLoopHost;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.DowngradeVersionTestRequest;
@@ -35,6 +36,7 @@ import io.tenon.wire.etcdserverpb.RequestHeader;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
 import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -201,6 +203,24 @@ class ApplyLoopTest {
         List<Entry> entries = consensus.commit();
         assertEquals(1, entries.size());
         assertEquals(logged, InternalRaftRequest.parseFrom(entries.getFirst().data()).getHeader().getAuthRevision());
+    }
+
+    /** Otherwise further writes would be admitted during a long step, and take the state above its maximum. */
+    @Test
+    void writeCountsUntilTheSizeOfTheStateHasIt() {
+        put("a");
+        long waitingBytes = pipeline.uncountedStateBytes();
+        List<Long> duringTheStep = new ArrayList<>();
+        machine.meanwhile = () -> {
+            storage.put(Bucket.KEY, new byte[17], new byte[1_000]);
+            duringTheStep.add(pipeline.uncountedStateBytes());
+        };
+        loop.committed(consensus.commit());
+        step();
+        assertTrue(waitingBytes > 0);
+        assertEquals(List.of(waitingBytes), duringTheStep);
+        assertEquals(0, pipeline.uncountedStateBytes());
+        assertTrue(pipeline.uncountedRowBytes() > 1_000, "the row is not saved yet");
     }
 
     @Test
