@@ -528,7 +528,8 @@ public final class ApplyLoop implements Loop, CommitSink {
         shown = applied.index();
         machines.membershipInPlace().ifPresent(onMembers);
         memory.update(machines.neededHeapBytes() + storage.engineHeapBytes(), machines.keyspace().isCompacting() || storage.willFreeHeap());
-        pipeline.onStateCounted(storage.unsavedBytes());
+        memory.expectRows(storage.engineHeapBytes() > 0 ? storage.unsavedBytes() : 0);
+        pipeline.onStateCounted();
         onPublish.run();
     }
 

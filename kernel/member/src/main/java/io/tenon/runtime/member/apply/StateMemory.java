@@ -35,6 +35,7 @@ public final class StateMemory {
     private final long ordinaryMaxBytes;
     private volatile long maxBytes = Long.MAX_VALUE;
     private volatile long usedBytes;
+    private volatile long unsavedRowBytes;
     private volatile boolean compacting;
     // Owned by the apply loop.
     private final List<Runnable> whenSettled = new ArrayList<>();
@@ -76,7 +77,7 @@ public final class StateMemory {
 
     /** The most state that this member's waiting writes may add, by their estimates. More could take the state of all members above the maximum. */
     public long maxWaitingBytes(int members) {
-        return Math.max(0, maxBytes - usedBytes) / MAX_GROWTH_PER_BYTE / Math.max(1, members);
+        return Math.max(0, (maxBytes - usedBytes) / MAX_GROWTH_PER_BYTE - unsavedRowBytes) / Math.max(1, members);
     }
 
     /** The most bytes of entries that may wait to be applied, if the alarm is to come before the maximum. */
@@ -108,6 +109,11 @@ public final class StateMemory {
         while (!whenSettled.isEmpty() && !awaitsCompaction()) {
             whenSettled.removeFirst().run();
         }
+    }
+
+    /** Notes the applied rows that an engine in the heap will add to the used bytes when it saves them. Called on the apply loop. */
+    void expectRows(long bytes) {
+        unsavedRowBytes = bytes;
     }
 
     private void logGrowth() {

@@ -284,10 +284,10 @@ public final class ProposalPipeline {
         takenRowBytes += sign * content.heapBytes;
     }
 
-    /** The size of the state now includes all applied requests, except for their rows that the engine has not saved. Called on the apply loop. */
-    public void onStateCounted(long unsavedRowBytes) {
+    /** The size of the state now includes all applied requests. Called on the apply loop. */
+    public void onStateCounted() {
         takenStateBytes = 0;
-        takenRowBytes = unsavedRowBytes;
+        takenRowBytes = 0;
     }
 
     /** On a follower the entry is a part of a frame, and protobuf would compare such a part byte by byte. */

@@ -24,7 +24,6 @@ import io.tenon.runtime.member.storage.ChangeBuffer;
 import io.tenon.runtime.member.storage.FakeEngineSession;
 import io.tenon.runtime.member.storage.StorageCoordinator;
 import io.tenon.spi.state.MembershipPort;
-import io.tenon.spi.storage.Bucket;
 import io.tenon.testkit.ManualLoopHost;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.DowngradeVersionTestRequest;
@@ -211,16 +210,13 @@ class ApplyLoopTest {
         put("a");
         long waitingBytes = pipeline.uncountedStateBytes();
         List<Long> duringTheStep = new ArrayList<>();
-        machine.meanwhile = () -> {
-            storage.put(Bucket.KEY, new byte[17], new byte[1_000]);
-            duringTheStep.add(pipeline.uncountedStateBytes());
-        };
+        machine.meanwhile = () -> duringTheStep.add(pipeline.uncountedStateBytes());
         loop.committed(consensus.commit());
         step();
         assertTrue(waitingBytes > 0);
         assertEquals(List.of(waitingBytes), duringTheStep);
         assertEquals(0, pipeline.uncountedStateBytes());
-        assertTrue(pipeline.uncountedRowBytes() > 1_000, "the row is not saved yet");
+        assertEquals(0, pipeline.uncountedRowBytes());
     }
 
     @Test

@@ -58,6 +58,9 @@ class StateMemoryTest {
         memory.update(4_200, false);
         assertEquals(500, memory.maxWaitingBytes(3));
         assertEquals(300, memory.maxWaitingBytes(5));
+        memory.expectRows(600);
+        assertEquals(300, memory.maxWaitingBytes(3), "unsaved rows are those of all members, and count once");
+        memory.expectRows(0);
         memory.update(9_000, false);
         assertEquals(0, memory.maxWaitingBytes(3));
     }
