@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
 import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.EtcdServer;
 import io.tenon.blackbox.MetricsScrape;
@@ -32,6 +33,8 @@ class TransportSwapIT {
     private static final List<String> TENONS = List.of("m1", "m2", "m3");
     /** The test counts elections, and a saturated machine must not cause one. */
     private static final String ELECTION_TIMEOUT = "--election-timeout=3000";
+    /** Six segments of the log. The bound is no time, because a busy machine takes minutes for one. */
+    private static final long MAX_WRITTEN_BYTES = 384_000_000;
     private static final String VALUE = "a value that resembles the others ".repeat(30);
 
     @TempDir
@@ -99,6 +102,10 @@ class TransportSwapIT {
                 .collect(Collectors.toMap(row -> row.get("name").getAsString(), row -> row.get("transport").getAsString()));
     }
 
+    private static boolean hasSnapshotAfterRemoval(TenonServer leader) {
+        return leader.log().lines().dropWhile(line -> !line.contains("segment removed")).anyMatch(line -> line.contains("saved snapshot"));
+    }
+
     /** m1 misses entries that the leader then releases. Its transports keep running, so the snapshot cannot begin before they are connected. */
     private void sendSnapshot() throws Exception {
         TenonServer leader = cluster.server("m3");
@@ -106,10 +113,11 @@ class TransportSwapIT {
         leader.shell().run("config set snapshot-count=20 snapshot-catchup-entries=10 max-wals=1").ok();
         try (EtcdClient client = new EtcdClient(leader)) {
             // The log is removed in segments of 64 MB. Raft learns of a removal at the next snapshot.
-            Await.until("a snapshot after the removal of a segment", () -> {
-                client.putOk("missed", EtcdClient.bytes(VALUE.repeat(1_000)));
-                return leader.log().lines().dropWhile(line -> !line.contains("segment removed")).anyMatch(line -> line.contains("saved snapshot"));
-            });
+            ByteString value = EtcdClient.bytes(VALUE.repeat(1_000));
+            for (long writtenBytes = 0; !hasSnapshotAfterRemoval(leader); writtenBytes += value.size()) {
+                assertTrue(writtenBytes < MAX_WRITTEN_BYTES, "no snapshot follows the removal of a segment");
+                client.putOk("missed", value);
+            }
         }
         cluster.server("m1").shell().run("start raft").ok();
         Await.value("the delivery of a snapshot", () -> leader.log().lines().filter(line -> line.contains("snapshot")).toList(),
