@@ -80,6 +80,21 @@ class CiRunTest {
     }
 
     @Test
+    void slowMachineLeavesOutOnePartAndSaysSo() throws IOException {
+        Path script = tree.resolve(".ci/run");
+        Files.writeString(script, Files.readString(script).replaceFirst("MAX_FIRST_LEVEL_SECONDS=\\d+", "MAX_FIRST_LEVEL_SECONDS=-1"));
+        program(".ci/part", "case $1 in ?/2) echo io/tenon/HalfIT.java ;; esac");
+        Files.writeString(tree.resolve(".ci/groups"), "[v2]\npaths  a/\ntests  v2.OneIT  v2.TwoIT\n");
+        String output = runWithReport("io.tenon.wal.CrashTest", "").ok();
+        assertEquals(List.of(false, true),
+                calls().stream().map(call -> call.contains("io/tenon/v2/OneIT.java io/tenon/v2/TwoIT.java io/tenon/HalfIT.java")).toList());
+        assertTrue(output.matches("(?s).*half of the tests .*\"\\.ci/run [12]/2\" runs it.*"), output);
+        Files.delete(tree.resolve("calls"));
+        runWithReport("io.tenon.wal.CrashTest", "", "all").ok();
+        assertFalse(calls().toString().contains("HalfIT"));
+    }
+
+    @Test
     void longRunOfAllExcludesNothingAndEndsStrictly() throws IOException {
         String output = runWithReport("io.tenon.wal.CrashTest", "", "all", "-Plong", "--seed", "70000").ok();
         assertLinesMatch(List.of("mvn .*", "mvn .* -Dtenon.chaos.seed=70000 .* -Plong without \\S+", "run .*IT .* -Dtenon.test.strict=true"), calls());

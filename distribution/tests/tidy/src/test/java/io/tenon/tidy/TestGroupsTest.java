@@ -75,7 +75,7 @@ class TestGroupsTest {
 
     @Test
     void shallowCloneRotatesByTheTimeOfItsCommit() throws IOException {
-        write(".ci/class-times", "700 io.tenon.a.OneIT\n700 io.tenon.b.OneIT\n700 io.tenon.c.OneIT\n");
+        write(".ci/class-times", "900 io.tenon.a.OneIT\n900 io.tenon.b.OneIT\n900 io.tenon.c.OneIT\n");
         assertEquals(List.of("b"), groups("run .*"));
         write(".git/shallow", CommandResult.of("git", "-C", tree.toString(), "rev-parse", "HEAD").ok() + "\n");
         assertEquals(List.of("c"), groups("run .*"));
@@ -117,7 +117,7 @@ class TestGroupsTest {
 
     @Test
     void groupBeyondTheTimeLimitIsNamed() throws IOException {
-        write(".ci/class-times", "350 io.tenon.a.OneIT\n350 io.tenon.a.TwoIT\n700 io.tenon.b.OneIT\n");
+        write(".ci/class-times", "450 io.tenon.a.OneIT\n450 io.tenon.a.TwoIT\n900 io.tenon.b.OneIT\n");
         assertEquals(List.of("a"), groups("skip .* exceeds the time limit.*"));
         assertEquals(List.of(), groups("skip .*", "--runners", "2"));
     }
