@@ -299,6 +299,21 @@ class HeapQuotaTest {
         cluster.until("the alarm", () -> alarms().equals(List.of(small.id())));
     }
 
+    /** No write waits when the next one comes, so only the rows that the engine has not saved show how full the heap will be. */
+    @Test
+    void unsavedRowsOfTheEngineMemoryStopASingleWriter() throws Exception {
+        cluster.stop();
+        startWith(new MemoryEngine());
+        StateMemory memory = small.parts.stateMemory();
+        small.parts.machines().add(new Ballast("more", 98, Set.of(), Set.of(), memory.limitBytes() / 8 - FREE_BYTES));
+        cluster.rest(Duration.ofSeconds(2));
+        disarm();
+        RecordedReply<Object> large = cluster.leader().put("key", "v".repeat(2 * (int) FREE_BYTES));
+        long revision = small.revision();
+        cluster.until("the put on the small member", () -> large.done() && small.revision() > revision);
+        assertEquals(Refusals.TOO_MANY_REQUESTS, small.put("any", "").refusal());
+    }
+
     @Test
     void replayWithTheEngineMemoryRaisesNoAlarm() throws Exception {
         cluster.stop();

@@ -75,9 +75,12 @@ public final class StateMemory {
         return usedBytes > maxBytes;
     }
 
-    /** The most state that this member's waiting writes may add, by their estimates. More could take the state of all members above the maximum. */
+    /**
+     * The most state that this member's waiting writes may add, by their estimates. More could take the state of all members above the maximum. Negative if
+     * the unsaved rows alone may do that, so that no write is admitted until they are saved.
+     */
     public long maxWaitingBytes(int members) {
-        return Math.max(0, (maxBytes - usedBytes) / MAX_GROWTH_PER_BYTE - unsavedRowBytes) / Math.max(1, members);
+        return Math.floorDiv(Math.max(0, maxBytes - usedBytes) / MAX_GROWTH_PER_BYTE - unsavedRowBytes, Math.max(1, members));
     }
 
     /** The most bytes of entries that may wait to be applied, if the alarm is to come before the maximum. */

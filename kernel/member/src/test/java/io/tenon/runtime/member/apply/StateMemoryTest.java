@@ -60,6 +60,8 @@ class StateMemoryTest {
         assertEquals(300, memory.maxWaitingBytes(5));
         memory.expectRows(600);
         assertEquals(300, memory.maxWaitingBytes(3), "unsaved rows are those of all members, and count once");
+        memory.expectRows(1_501);
+        assertTrue(memory.maxWaitingBytes(3) < 0, "not even a single write fits");
         memory.expectRows(0);
         memory.update(9_000, false);
         assertEquals(0, memory.maxWaitingBytes(3));
