@@ -113,6 +113,8 @@
               <include>io.tenon.api.status.Lack</include>
               <include>io.tenon.api.status.NodeStatus</include>
               <include>io.tenon.api.status.OptionStatus</include>
+              <include>io.tenon.api.status.Problem</include>
+              <include>io.tenon.api.status.ProblemSource</include>
               <include>io.tenon.api.status.StatusBoard</include>
               <include>io.tenon.api.status.StorageStatus</include>
               <include>io.tenon.api.watch.WatchReply</include>

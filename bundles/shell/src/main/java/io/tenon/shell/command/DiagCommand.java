@@ -7,6 +7,7 @@ import io.tenon.api.deploy.Deployments;
 import io.tenon.api.deploy.PlannedBundle;
 import io.tenon.api.status.BundleFaults;
 import io.tenon.api.status.Lack;
+import io.tenon.api.status.Problem;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
@@ -105,7 +106,7 @@ public final class DiagCommand extends Command {
         }
         plan.available().stream().filter(BundlePlan::restartChangesState).map(PlannedBundle::name).forEach(
                 name -> table.row(Cell.of(name.symbolicName()).reads(name.text()), Cell.none(), Cell.of("the bundle is uninstalled"), Cell.of(name.text())));
-        List<String> warnings = new ArrayList<>(board.warnings());
+        List<String> warnings = new ArrayList<>(board.problems().stream().filter(problem -> problem.lack().isEmpty()).map(Problem::text).toList());
         warnings.addAll(choices.warnings());
         faults.forEach(recorder -> warnings.addAll(recorder.warnings()));
         CommandRegistry.of(bundles).all().forEach(command -> warnings.addAll(command.warnings()));

@@ -15,8 +15,16 @@ public interface StatusBoard {
         return List.of();
     }
 
-    /** Conditions that need the operator soon, although nothing is missing. Each is one or more sentences. Thread-safe. */
-    default List<String> warnings() {
+    /**
+     * All problems of this member: the kernel's, which include {@link #lacks}, and those of each {@link ProblemSource}. The member is healthy if the list is
+     * empty. A source that throws is itself a problem. Thread-safe; it waits for no loop, but takes milliseconds, so no loop may call it.
+     */
+    default List<Problem> problems() {
+        return List.of();
+    }
+
+    /** The first attempts whose outcome is not known yet, from each {@link ProblemSource#pending}. Thread-safe; never blocks. */
+    default List<String> pending() {
         return List.of();
     }
 }

@@ -131,7 +131,7 @@ final class Lifecycle implements ProviderTracker.Listener {
                 System::currentTimeMillis, new Random()::nextLong, startKind, services.peerAddresses(), services.databaseFiles(), shutdown::fail));
         shutdown.adviseOnFailure(node::trialAdvice);
         gate = new StartGate(node, providerTracker, new StartGate.Inputs(startKind, services.databaseFiles(), services.options()));
-        status = new StatusService(config, services, this::startLacks);
+        status = new StatusService(config, services, this::startLacks, new ProblemSources(bundles));
         authRequirement = new AuthRequirement(config, services.slots().service(Gate.class));
         var progress = new StartChecks.Progress(() -> services.slots().isProvided(Gate.class),
                 () -> bundles.getBundle(0).getState() == Bundle.STARTING || trialVersions.isStarting(), this::expectsCheckBack);

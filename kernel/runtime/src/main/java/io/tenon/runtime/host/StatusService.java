@@ -4,29 +4,32 @@ import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.status.Lack;
 import io.tenon.api.status.NodeStatus;
+import io.tenon.api.status.Problem;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.api.status.StorageStatus;
 import io.tenon.runtime.member.NodeParts;
+import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.spi.storage.EngineSize;
-import io.tenon.wire.etcdserverpb.AlarmMember;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Reads the node's status from what its owners publish. Thread-safe. */
 final class StatusService implements StatusBoard {
     private final NodeConfig config;
     private final Lifecycle.Services services;
     private final Supplier<List<Lack>> startLacks;
+    private final ProblemSources sources;
     private volatile Optional<NodeState.Running> booted = Optional.empty();
 
     /** @param startLacks parts that the start waits for; called on any thread */
-    StatusService(NodeConfig config, Lifecycle.Services services, Supplier<List<Lack>> startLacks) {
+    StatusService(NodeConfig config, Lifecycle.Services services, Supplier<List<Lack>> startLacks, ProblemSources sources) {
         this.config = config;
         this.services = services;
         this.startLacks = startLacks;
+        this.sources = sources;
     }
 
     void started(NodeState.Running running) {
@@ -67,11 +70,24 @@ final class StatusService implements StatusBoard {
     }
 
     @Override
-    public List<String> warnings() {
-        Stream<String> alarms = parts().stream().flatMap(parts -> parts.machines().alarms().alarms().stream()).map(AlarmMember::getAlarm).distinct()
-                .map(type -> "the alarm " + type + " is raised, and refuses requests; after the repair, end it with etcdctl alarm disarm");
-        return Stream.concat(alarms, parts().filter(parts -> !parts.applyLoop().awaitsHeap()).flatMap(parts -> parts.stateMemory().warning()).stream())
-                .toList();
+    public List<Problem> problems() {
+        Optional<NodeParts> parts = parts();
+        Optional<Lack> space = parts.flatMap(now -> now.snapshots().lack());
+        List<Problem> problems = new ArrayList<>();
+        lacks().forEach(lack -> problems.add(Problem.of(space.filter(lack::equals).isPresent() ? Problem.Kind.DISK : Problem.Kind.MISSING, lack)));
+        parts.ifPresent(now -> problems.addAll(MemberProblems.of(now, folders())));
+        problems.addAll(sources.problems());
+        return List.copyOf(problems);
+    }
+
+    private List<Path> folders() {
+        DataDirectory data = DataDirectory.of(config);
+        return data.wal().startsWith(data.root()) ? List.of(data.root()) : List.of(data.root(), data.wal());
+    }
+
+    @Override
+    public List<String> pending() {
+        return sources.pending();
     }
 
     private NodeStatus.Running running(NodeState.Running now) {
