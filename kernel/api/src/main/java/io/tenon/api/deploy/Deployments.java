@@ -29,6 +29,14 @@ public interface Deployments {
      */
     DeployOutcome update(String bundle, Path jar);
 
+    /**
+     * Stops and starts a running bundle as an update does, but with the jar that it has: no file is read, and no choice is made. A bundle that does not run is
+     * refused, and so are the kernel and the libraries.
+     *
+     * @param bundle symbolic name
+     */
+    DeployOutcome restart(String bundle);
+
     /** The files of the folder {@code deploy}, by name, and what became of each. Does not wait for a running change. */
     List<DeployedFile> files();
 }

@@ -3,6 +3,7 @@ package io.tenon.runtime.host;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.status.Lack;
+import io.tenon.runtime.host.deploy.Complaint;
 import io.tenon.runtime.host.deploy.NodeHealth;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.leader.LeadershipHandover;
@@ -11,6 +12,7 @@ import io.tenon.spi.log.LogStore;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.transport.PeerTransport;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,23 +26,23 @@ record LifecycleHealth(Lifecycle lifecycle, ProviderTracker providerTracker, Lif
     /** One to notice the loss, one to campaign, one for a split vote. */
     private static final int ELECTIONS_UNTIL_LEADER = 3;
 
-    private Set<String> complaints(NodeState now) {
-        Set<String> complaints = new TreeSet<>();
+    private Set<Complaint> complaints(NodeState now) {
+        Set<Complaint> complaints = new HashSet<>();
         if (now instanceof NodeState.Running running) {
             Stream.concat(running.seats().lacks().stream(), services.slots().peerCallsLack().stream()).map(Lack::missing)
-                    .forEach(missing -> complaints.add(missing + " is missing"));
+                    .forEach(missing -> complaints.add(new Complaint(missing + " is missing")));
             Optional<Consensus> consensus = running.parts().consensus().get();
             // Without a connected quorum no version of a bundle would find a leader.
             if (consensus.isPresent() && consensus.get().status().leader() == 0 && running.member().leadership().canCommit()) {
-                complaints.add(NO_LEADER);
+                complaints.add(Complaint.NO_LEADER);
             }
         }
         return complaints;
     }
 
     @Override
-    public Set<String> complaints() {
-        return lifecycle.ask(() -> complaints(lifecycle.state())).orElse(Set.of("the node stops"));
+    public Set<Complaint> complaints() {
+        return lifecycle.ask(() -> complaints(lifecycle.state())).orElse(Set.of(new Complaint("the node stops")));
     }
 
     @Override

@@ -1,5 +1,9 @@
 package io.tenon.runtime.host.deploy;
 
+import static io.tenon.runtime.host.deploy.ChangeResult.done;
+import static io.tenon.runtime.host.deploy.ChangeResult.refused;
+import static io.tenon.runtime.host.deploy.ChangeResult.rolledBack;
+
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.NodeConfig;
@@ -35,10 +39,7 @@ final class BundleUpdater {
     private static final int MOMENTS_TO_COLLECT = 10;
     private static final String INTERRUPTED = " was interrupted: the node stops";
     private static final String UNUSABLE_FLAGS = " cannot use its flags: ";
-    private static final String STUCK = "it cannot be stopped, so the node needs a restart";
-    private static final String RESTARTS = "; the node restarts";
-    static final String INSTALLED = " is installed";
-    static final String STILL_LEADS = " has to wait: this member is the leader, and no other member took leadership over; nothing was changed";
+    private static final String STILL_LEADS = " has to wait: this member is the leader, and no other member took leadership over; nothing was changed";
 
     private final FrameworkBundles framework;
     private final BundleContents contents;
@@ -74,65 +75,57 @@ final class BundleUpdater {
     }
 
     /** Replaces an installed bundle. If it runs, the new version is started and checked. */
-    DeployOutcome replace(BundleJar next) {
+    ChangeResult replace(BundleJar next) {
         Bundle bundle = framework.find(next.symbolicName()).orElseThrow();
         return withFlags(next, jar -> replace(bundle, jar));
     }
 
     /** Makes a change if the jar fits, after declaring its flags. */
-    private DeployOutcome withFlags(BundleJar next, Function<BundleJar, DeployOutcome> change) {
+    private ChangeResult withFlags(BundleJar next, Function<BundleJar, ChangeResult> change) {
         Optional<Bundle> bundle = framework.find(next.symbolicName());
         BundleJar jar = next.isShipped() ? contents.ofImage(next.symbolicName()).orElse(next) : next;
-        Optional<String> refusal = refusal(bundle, next);
+        Optional<ChangeResult> refusal = bundle.flatMap(FrameworkBundles::pin).map(pin -> refused(Cause.Kind.PINNED, jar.text() + " " + pin))
+                .or(() -> ImportCheck.complaint(next, framework.release(), framework.offered(bundle)).map(misfit -> refused(jar.text() + " " + misfit)));
         if (refusal.isPresent()) {
-            return new DeployOutcome.Refused(jar.text() + " " + refusal.get());
+            return refusal.get();
         }
         NodeFlags.State before;
         try {
             before = flags.declare(jar.flags());
-        } catch (IllegalArgumentException refused) {
+        } catch (IllegalArgumentException unusable) {
             // A start reads the flags of this jar too: a value that does not fit ends it, and the jar may get a flag that a running bundle has now.
             String advice = next.source() == JarSource.FOLDER ? "; correct that or remove the jar before the next start" : "";
-            return new DeployOutcome.Refused(jar.text() + UNUSABLE_FLAGS + OneLine.of(refused.getMessage()) + advice);
+            return refused(jar.text() + UNUSABLE_FLAGS + OneLine.of(unusable.getMessage()) + advice);
         }
-        DeployOutcome outcome = change.apply(jar);
+        ChangeResult outcome = change.apply(jar);
         if (!outcome.isDone()) {
             flags.restore(before);
         }
         return outcome;
     }
 
-    private Optional<String> refusal(Optional<Bundle> bundle, BundleJar next) {
-        return bundle.flatMap(FrameworkBundles::pin).or(() -> ImportCheck.complaint(next, framework.release(), framework.offered(bundle)));
-    }
-
-    private DeployOutcome replace(Bundle bundle, BundleJar next) {
+    private ChangeResult replace(Bundle bundle, BundleJar next) {
         Optional<BundleJar> previous = contents.current(bundle.getSymbolicName());
         if (previous.isEmpty()) {
-            return new DeployOutcome.Refused(next.text() + " is not deployed: the running version could not be restored");
+            return refused(next.text() + " is not deployed: the running version could not be restored");
         }
         Update update = new Update(bundle, next, previous, check.before(Optional.of(bundle)), System.nanoTime());
         return afterHandover(bundle, next.text(), () -> trialVersions.whileReplacing(bundle.getBundleId(), () -> replace(update)));
     }
 
     /** Makes a change that stops a bundle, unless a leader needs the bundle and this member cannot hand leadership over (ADR 46). */
-    private DeployOutcome afterHandover(Bundle bundle, String subject, Supplier<DeployOutcome> change) {
+    private ChangeResult afterHandover(Bundle bundle, String subject, Supplier<ChangeResult> change) {
         try {
             if (node.leaveForUpdate(bundle)) {
                 return change.get();
             }
-            return new DeployOutcome.Refused(subject + (Thread.currentThread().isInterrupted() ? INTERRUPTED : STILL_LEADS));
+            return Thread.currentThread().isInterrupted() ? refused(subject + INTERRUPTED) : refused(Cause.Kind.STILL_LEADS, subject + STILL_LEADS);
         } finally {
             node.stayAfterUpdate();
         }
     }
 
-    /** True if a change was refused for the state of the cluster, so that the same change may succeed later. */
-    static boolean isPostponed(DeployOutcome outcome) {
-        return outcome instanceof DeployOutcome.Refused && outcome.text().endsWith(STILL_LEADS);
-    }
-
-    private DeployOutcome replace(Update update) {
+    private ChangeResult replace(Update update) {
         Bundle bundle = update.bundle;
         BundleJar next = update.next;
         boolean ran = bundle.getState() == Bundle.ACTIVE;
@@ -144,7 +137,7 @@ final class BundleUpdater {
         }
         contents.loaded(next);
         if (!ran) {
-            return new DeployOutcome.Done(next.text() + " replaces " + update.previous.orElseThrow().version() + " and is stopped, as that was",
+            return done(next.text() + " replaces " + update.previous.orElseThrow().version() + " and is stopped, as that was",
                     took(update));
         }
         return start(update);
@@ -155,9 +148,9 @@ final class BundleUpdater {
      *
      * @param level for a bundle that is not installed yet
      */
-    DeployOutcome load(BundleJar next, int level) {
+    ChangeResult load(BundleJar next, int level) {
         Optional<Bundle> bundle = framework.find(next.symbolicName());
-        Function<BundleJar, DeployOutcome> change = jar -> {
+        Function<BundleJar, ChangeResult> change = jar -> {
             try {
                 if (bundle.isPresent()) {
                     contents.current(jar.symbolicName());
@@ -168,23 +161,23 @@ final class BundleUpdater {
                     framework.install(jar, level);
                 }
             } catch (BundleException failure) {
-                return new DeployOutcome.Refused(jar.text() + " cannot be installed: " + failure.getMessage());
+                return refused(jar.text() + " cannot be installed: " + failure.getMessage());
             }
             contents.loaded(jar);
-            return new DeployOutcome.Done(jar.text() + INSTALLED, Duration.ZERO);
+            return new ChangeResult(new DeployOutcome.Done(jar.text() + " is installed", Duration.ZERO), Cause.Kind.ONLY_LOADED);
         };
         // The plan has the libraries of a bundle of the installation, and its flags are declared.
         return bundle.isEmpty() && next.isShipped() ? change.apply(next) : withFlags(next, change);
     }
 
     /** Starts a {@link #load loaded} bundle and checks it. If it fails, it is rolled back to the fallback, or removed. */
-    DeployOutcome startLoaded(String symbolicName, Optional<BundleJar> fallback) {
+    ChangeResult startLoaded(String symbolicName, Optional<BundleJar> fallback) {
         return start(new Update(framework.find(symbolicName).orElseThrow(), contents.current(symbolicName).orElseThrow(), fallback,
                 node.engines().isEmpty() ? SelfCheck.Before.STARTING : check.before(Optional.empty()), System.nanoTime()));
     }
 
     /** Starts a version that is known to work. Its components may wait for services of bundles that the operator has stopped. */
-    DeployOutcome startKnown(String symbolicName) {
+    ChangeResult startKnown(String symbolicName) {
         Bundle bundle = framework.find(symbolicName).orElseThrow();
         long begunNanos = System.nanoTime();
         Optional<String> failure;
@@ -199,8 +192,8 @@ final class BundleUpdater {
         }
         failure.filter(_ -> !stuck.contains(symbolicName)).ifPresent(_ -> stop(bundle));
         Duration took = Duration.ofNanos(System.nanoTime() - begunNanos);
-        return failure.isEmpty() ? new DeployOutcome.Done(text(bundle) + " runs", took)
-                : new DeployOutcome.RolledBack(text(bundle) + " does not start: " + failure.get(), took);
+        return failure.isEmpty() ? done(text(bundle) + " runs", took)
+                : rolledBack(Cause.Kind.OTHER, text(bundle) + " does not start: " + failure.get(), took);
     }
 
     /**
@@ -229,13 +222,27 @@ final class BundleUpdater {
         return stuck(jar.symbolicName()).orElseGet(() -> afterHandover(bundle, jar.text(), () -> trialVersions.whileReplacing(bundle.getBundleId(), () -> {
             stop(bundle);
             return start(update);
-        })));
+        }))).outcome();
     }
 
-    DeployOutcome stop(String symbolicName) {
+    /** As {@link #restart(BundleJar, Runnable)}, with the jar and the flags that the bundle has. */
+    DeployOutcome restart(String symbolicName) {
+        Optional<Bundle> bundle = framework.find(symbolicName);
+        String name = bundle.map(installed -> FrameworkBundles.name(installed).text()).orElse(symbolicName);
+        if (bundle.filter(installed -> installed.getState() == Bundle.ACTIVE || stuck.contains(symbolicName)).isEmpty()) {
+            return new DeployOutcome.Refused(name + " does not run; to start it, run: start " + name);
+        }
+        if (!framework.replaceable().contains(bundle.get())) {
+            return new DeployOutcome.Refused(name + " is part of the kernel or a library, which restarts only with the node");
+        }
+        return contents.current(symbolicName).map(jar -> restart(jar, () -> { }))
+                .orElseGet(() -> new DeployOutcome.Refused(name + " is not restarted: the node has no copy of its jar"));
+    }
+
+    ChangeResult stop(String symbolicName) {
         Bundle bundle = framework.find(symbolicName).orElseThrow();
         stop(bundle);
-        return new DeployOutcome.Done(text(bundle) + " is stopped", Duration.ZERO);
+        return done(text(bundle) + " is stopped", Duration.ZERO);
     }
 
     private static String text(Bundle bundle) {
@@ -248,19 +255,14 @@ final class BundleUpdater {
     }
 
     /** The refusal of every change of a bundle whose start does not end. The framework would block that change. */
-    Optional<DeployOutcome> stuck(String symbolicName) {
+    Optional<ChangeResult> stuck(String symbolicName) {
         stuck.removeIf(name -> framework.find(name).filter(bundle -> bundle.getState() == Bundle.STARTING).isEmpty());
         return framework.find(symbolicName).filter(_ -> stuck.contains(symbolicName))
-                .map(bundle -> new DeployOutcome.Refused(text(bundle) + " " + FrameworkBundles.PINNED + "its start does not end"));
+                .map(bundle -> refused(Cause.Kind.PINNED, text(bundle) + " " + FrameworkBundles.PINNED + "its start does not end"));
     }
 
     boolean needsRestart() {
         return restartReason.isPresent() || !stuck.isEmpty();
-    }
-
-    /** True if a failed version has left the node in a state that only a restart repairs. */
-    static boolean needsRestart(DeployOutcome outcome) {
-        return outcome.text().endsWith(STUCK) || outcome.text().endsWith(RESTARTS);
     }
 
     private Update fromImage(Bundle bundle) {
@@ -269,7 +271,7 @@ final class BundleUpdater {
     }
 
     /** Checks the provisional versions again if the member exists by now. One that fails is rolled back as by {@link #startLoaded}. */
-    void checkProvisional(BiConsumer<BundleJar, DeployOutcome> onOutcome) {
+    void checkProvisional(BiConsumer<BundleJar, ChangeResult> onOutcome) {
         for (Bundle bundle : List.copyOf(trialVersions.provisional)) {
             if (bundle.getState() != Bundle.ACTIVE || fromImage(bundle).next.isShipped()) {
                 endTrial(bundle);
@@ -286,7 +288,7 @@ final class BundleUpdater {
         trialVersions.end(bundle.getBundleId());
     }
 
-    private DeployOutcome start(Update update) {
+    private ChangeResult start(Update update) {
         BundleJar jar = update.next;
         trialVersions.begin(update.bundle.getBundleId());
         try {
@@ -297,16 +299,16 @@ final class BundleUpdater {
         return checked(update);
     }
 
-    private DeployOutcome checked(Update update) {
+    private ChangeResult checked(Update update) {
         boolean awaitsMember;
-        Optional<String> complaint;
+        Optional<Complaint> complaint;
         try {
             // Before the check, which may wait for this member to be elected.
             node.stayAfterUpdate();
             awaitsMember = check.awaitsMember(update.bundle);
             complaint = check.complaint(update.bundle, update.before);
             if (update.next.guards() && !awaitsMember) {
-                complaint = complaint.or(() -> check.components().lateProtection(update.bundle));
+                complaint = complaint.or(() -> check.components().lateProtection(update.bundle).map(Complaint::new));
             }
         } catch (RuntimeException gone) {
             // The bundle was stopped or removed meanwhile.
@@ -314,12 +316,12 @@ final class BundleUpdater {
         }
         if (complaint.isEmpty() && awaitsMember && !update.next.isShipped()) {
             trialVersions.provisional.add(update.bundle);
-            return new DeployOutcome.Done(update.next.text() + " runs, and is checked again when the member has its identity", took(update));
+            return done(update.next.text() + " runs, and is checked again when the member has its identity", took(update));
         }
-        return complaint.isPresent() ? failed(update, new BundleException(complaint.get())) : passed(update);
+        return complaint.isPresent() ? failed(update, new BundleException(complaint.get().text()), complaint.get().cause()) : passed(update);
     }
 
-    private DeployOutcome passed(Update update) {
+    private ChangeResult passed(Update update) {
         endTrial(update.bundle);
         BundleJar jar = update.next;
         Duration took = took(update);
@@ -327,20 +329,25 @@ final class BundleUpdater {
                 jar.name().text(), jar.version(), update.previous.map(previous -> previous.version().toString()).orElse(""), took.toMillis());
         String beside = framework.namesake(jar.name())
                 .map(other -> "; it is " + jar.symbolicName() + ", beside " + other.symbolicName() + " of the same name").orElse("");
-        return new DeployOutcome.Done(jar.text() + " runs" + beside, took);
+        return done(jar.text() + " runs" + beside, took);
     }
 
-    private DeployOutcome failed(Update update, BundleException failure) {
+    private ChangeResult failed(Update update, BundleException failure) {
+        return failed(update, failure, Cause.Kind.OTHER);
+    }
+
+    private ChangeResult failed(Update update, BundleException failure, Cause cause) {
         BundleJar jar = update.next;
         if (Thread.currentThread().isInterrupted()) {
-            return new DeployOutcome.Refused(jar.text() + INTERRUPTED);
+            return refused(jar.text() + INTERRUPTED);
         }
         String reason = Secrets.message(reason(failure), flags.config());
-        String result = rollBack(update, failure instanceof StuckException);
+        boolean isStuck = failure instanceof StuckException;
+        String result = rollBack(update, isStuck);
         Duration took = took(update);
         LOG.warn("bundle rolled back bundle={} name={} version={} reason=\"{}\" now=\"{}\" took-ms={}", jar.symbolicName(), jar.name().text(),
                 jar.version(), reason, result, took.toMillis());
-        return new DeployOutcome.RolledBack(jar.text() + " failed: " + reason + "; " + result, took);
+        return rolledBack(isStuck || restartReason.isPresent() ? Cause.Kind.FORCES_RESTART : cause, jar.text() + " failed: " + reason + "; " + result, took);
     }
 
     /** @param isStuck the framework refuses every change of the bundle */
@@ -353,7 +360,7 @@ final class BundleUpdater {
         update.goBack.ifPresent(Runnable::run);
         if (isStuck) {
             stuck.add(bundle.getSymbolicName());
-            return STUCK;
+            return "it cannot be stopped, so the node needs a restart";
         }
         if (update.previous.isEmpty()) {
             return remove(bundle).map(failure -> "it cannot be removed: " + failure).orElse("this jar is not used");
@@ -394,7 +401,7 @@ final class BundleUpdater {
                     throw new BundleException(broken.orElseThrow());
                 }
                 restartReason = failure;
-                return " does not work again: " + failure.get() + RESTARTS;
+                return " does not work again: " + failure.get() + "; the node restarts";
             }
             collectGarbage();
         }
@@ -414,21 +421,21 @@ final class BundleUpdater {
     }
 
     /** Removes a bundle. One of the installation stays installed if it exports packages: a second installation would have other classes. */
-    DeployOutcome remove(String symbolicName) {
+    ChangeResult remove(String symbolicName) {
         Optional<Bundle> bundle = framework.find(symbolicName);
         String name = FrameworkBundles.name(bundle.orElseThrow()).text();
         if (contents.added(symbolicName).isEmpty() && bundle.get().getHeaders("").get(Constants.EXPORT_PACKAGE) != null) {
-            return framework.replaceable().contains(bundle.get()) ? stop(symbolicName) : new DeployOutcome.Done(name + " stays until a restart", Duration.ZERO);
+            return framework.replaceable().contains(bundle.get()) ? stop(symbolicName) : done(name + " stays until a restart", Duration.ZERO);
         }
         Optional<String> pin = FrameworkBundles.pin(bundle.get());
         if (pin.isPresent()) {
-            return new DeployOutcome.Refused(name + " " + pin.get());
+            return refused(Cause.Kind.PINNED, name + " " + pin.get());
         }
         long begun = System.nanoTime();
         return afterHandover(bundle.get(), "the removal of " + name, () -> {
             stop(bundle.get());
-            return remove(bundle.get()).map(failure -> (DeployOutcome) new DeployOutcome.Refused(name + " cannot be removed: " + failure))
-                    .orElseGet(() -> new DeployOutcome.Done(name + " is removed", Duration.ofNanos(System.nanoTime() - begun)));
+            return remove(bundle.get()).map(failure -> refused(name + " cannot be removed: " + failure))
+                    .orElseGet(() -> done(name + " is removed", Duration.ofNanos(System.nanoTime() - begun)));
         });
     }
 

@@ -18,8 +18,6 @@ import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 
 /** Checks whether a bundle's components have started. Used by the deploy thread. */
 record ComponentCheck(BundleContext bundles) {
-    /** Ends the complaint about a service that cannot be created, which is no effect of a slow machine. */
-    static final String UNAVAILABLE = " is not available";
     private static final String CAUSE = "Caused by: ";
     /** These exist when the member has booted, is ready, and serves. The last two wait for the start of all added bundles. */
     private static final List<String> OF_MEMBER = List.of(LocalMember.class.getName(), NodeIdentity.class.getName(), ClientAddresses.class.getName());
@@ -31,21 +29,25 @@ record ComponentCheck(BundleContext bundles) {
     }
 
     /** One line for each component that has failed or still waits, except for these. */
-    List<String> complaints(Bundle bundle, Set<String> excused) {
-        List<String> complaints = components(bundle).stream().filter(component -> !excused.contains(component.name))
+    List<Complaint> complaints(Bundle bundle, Set<String> excused) {
+        List<Complaint> complaints = components(bundle).stream().filter(component -> !excused.contains(component.name))
                 .flatMap(component -> complaint(bundle, component).stream()).toList();
-        Optional<String> barren = barrenService(bundle).or(() -> missingDescriptions(bundle));
+        Optional<Complaint> barren = barrenService(bundle).or(() -> missingDescriptions(bundle));
         return complaints.isEmpty() ? barren.stream().toList() : complaints;
     }
 
     /** SCR only logs a description that is missing or malformed. A bundle without an activator then does nothing. Libraries often have a pattern. */
-    private Optional<String> missingDescriptions(Bundle bundle) {
+    private Optional<Complaint> missingDescriptions(Bundle bundle) {
         var headers = bundle.getHeaders("");
         return Optional.ofNullable(headers.get("Service-Component"))
                 .filter(files -> !files.isBlank() && headers.get("Bundle-Activator") == null)
                 .filter(files -> !files.contains("*") || headers.get("Export-Package") == null)
                 .filter(_ -> ask(runtime -> runtime.getComponentDescriptionDTOs(bundle)).isEmpty())
-                .map(files -> "the description of its components in " + files + UNAVAILABLE);
+                .map(files -> notCreated("the description of its components in " + files));
+    }
+
+    private static Complaint notCreated(String subject) {
+        return new Complaint(Cause.Kind.NOT_CREATED, subject + " is not available");
     }
 
     /** A failure that waiting does not fix. */
@@ -92,11 +94,11 @@ record ComponentCheck(BundleContext bundles) {
                 .map(line -> line.substring(CAUSE.length())).orElse(trace));
     }
 
-    private Optional<String> complaint(Bundle bundle, ComponentDescriptionDTO component) {
+    private Optional<Complaint> complaint(Bundle bundle, ComponentDescriptionDTO component) {
         Collection<ComponentConfigurationDTO> configurations = configurations(component);
         for (ComponentConfigurationDTO one : configurations) {
             if (one.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
-                return Optional.of("its component " + component.name + " failed: " + reason(one));
+                return Optional.of(new Complaint("its component " + component.name + " failed: " + reason(one)));
             }
         }
         if (configurations.stream().anyMatch(one -> one.state == ComponentConfigurationDTO.ACTIVE || one.state == ComponentConfigurationDTO.SATISFIED)) {
@@ -104,7 +106,8 @@ record ComponentCheck(BundleContext bundles) {
         }
         List<String> excused = comingWithMember(bundle);
         return configurations.stream().flatMap(one -> Stream.of(one.unsatisfiedReferences).map(reference -> referenceOf(one, reference.name)))
-                .filter(service -> !excused.contains(service)).findFirst().map(service -> "its component " + component.name + " lacks the service " + service);
+                .filter(service -> !excused.contains(service)).findFirst()
+                .map(service -> new Complaint(new Cause.MissingService(service), "its component " + component.name + " lacks the service " + service));
     }
 
     /**
@@ -126,14 +129,15 @@ record ComponentCheck(BundleContext bundles) {
     }
 
     /** A component that is created on demand fails only then, and its service is null. */
-    private Optional<String> barrenService(Bundle bundle) {
+    private Optional<Complaint> barrenService(Bundle bundle) {
         ServiceReference<?>[] registered = bundle.getRegisteredServices();
         if (registered == null) {
             return Optional.empty();
         }
         for (ServiceReference<?> reference : registered) {
             if (bundles.getService(reference) == null) {
-                return failure(bundle).or(() -> Optional.of("its service " + ((String[]) reference.getProperty("objectClass"))[0] + UNAVAILABLE));
+                return failure(bundle).map(Complaint::new)
+                        .or(() -> Optional.of(notCreated("its service " + ((String[]) reference.getProperty("objectClass"))[0])));
             }
             bundles.ungetService(reference);
         }

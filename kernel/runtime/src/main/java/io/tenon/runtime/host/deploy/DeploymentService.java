@@ -224,7 +224,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
             }
             Optional<BundleJar> same = supervisor.contents.current(jar.symbolicName()).filter(now -> now.copy().equals(jar.copy()));
             if (same.isPresent() && lifetime == Lifetime.UNTIL_RESTART) {
-                return supervisor.updater.stuck(jar.symbolicName()).orElseGet(() -> supervisor.updater.replace(same.get()));
+                return supervisor.updater.stuck(jar.symbolicName()).orElseGet(() -> supervisor.updater.replace(same.get())).outcome();
             }
             // This starts a bundle that was not installed. A kept update selects only the version.
             state.plan().find(jar.symbolicName()).filter(entry -> entry.state() == RunState.ABSENT && lifetime == Lifetime.UNTIL_RESTART)
@@ -232,6 +232,11 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
                             entry.jar().manifest().header(BundleManifest.STARTS_WITH).isEmpty() ? RunState.RUNNING : RunState.STOPPED), lifetime));
             return useJar(jar, lifetime);
         });
+    }
+
+    @Override
+    public DeployOutcome restart(String bundle) {
+        return supervisor.run(() -> supervisor.updater.restart(bundle));
     }
 
     @Override

@@ -25,10 +25,12 @@ import org.slf4j.LoggerFactory;
  */
 final class FailedJars {
     private static final Logger LOG = LoggerFactory.getLogger(FailedJars.class);
+    /** Follows the digest in the line that names the service which a banned jar has lacked. */
+    private static final String SERVICE_KEY = ":service";
 
     private final Path file;
-    private final Map<String, DeployOutcome> outcomes = new TreeMap<>();
-    /** The reasons for later starts, and what the file has of them. */
+    private final Map<String, ChangeResult> results = new TreeMap<>();
+    /** The lines for later starts, by their first word, and what the file has of them. */
     private final Map<String, String> banned = new TreeMap<>();
     private Map<String, String> saved;
 
@@ -40,40 +42,45 @@ final class FailedJars {
             LOG.warn("cannot read the list of failed jars, so they are tried again file=\"{}\" reason=\"{}\"", file, unreadable.getMessage());
         }
         saved = Map.copyOf(banned);
-        banned.forEach((digest, reason) -> outcomes.put(digest,
-                new DeployOutcome.RolledBack("is left out, because it failed before: " + reason + "; touch the file to try it again", Duration.ZERO)));
+        banned.keySet().stream().filter(key -> !key.endsWith(SERVICE_KEY)).forEach(digest -> results.put(digest, ChangeResult.rolledBack(
+                banned.containsKey(digest + SERVICE_KEY) ? new Cause.MissingService(banned.get(digest + SERVICE_KEY)) : Cause.Kind.OTHER,
+                "is left out, because it failed before: " + banned.get(digest) + "; touch the file to try it again", Duration.ZERO)));
     }
 
     /** @param stored has the jars that have worked */
-    void add(String digest, DeployOutcome outcome, Choices stored) {
-        outcomes.put(digest, outcome);
+    void add(String digest, ChangeResult result, Choices stored) {
+        results.put(digest, result);
         // Without the ban, the next start would end in the same way.
-        if (outcome instanceof DeployOutcome.RolledBack && (BundleUpdater.needsRestart(outcome) || !stored.hasJar(digest))) {
-            banned.put(digest, OneLine.of(outcome.text()));
+        if (result.outcome() instanceof DeployOutcome.RolledBack && (result.cause() == Cause.Kind.FORCES_RESTART || !stored.hasJar(digest))) {
+            banned.put(digest, OneLine.of(result.text()));
+            banned.remove(digest + SERVICE_KEY);
+            if (result.cause() instanceof Cause.MissingService(String type)) {
+                banned.put(digest + SERVICE_KEY, OneLine.of(type));
+            }
         }
     }
 
     Optional<DeployOutcome> outcome(String digest) {
-        return Optional.ofNullable(outcomes.get(digest));
+        return Optional.ofNullable(results.get(digest)).map(ChangeResult::outcome);
     }
 
-    /** The reason for each jar whose outcome meets the condition, in a map that the caller may change. */
-    Map<String, String> reasons(Predicate<DeployOutcome> condition) {
+    /** The reason for each jar whose result meets the condition, in a map that the caller may change. */
+    Map<String, String> reasons(Predicate<ChangeResult> condition) {
         Map<String, String> reasons = new TreeMap<>();
-        outcomes.entrySet().stream().filter(jar -> condition.test(jar.getValue())).forEach(jar -> reasons.put(jar.getKey(), jar.getValue().text()));
+        results.entrySet().stream().filter(jar -> condition.test(jar.getValue())).forEach(jar -> reasons.put(jar.getKey(), jar.getValue().text()));
         return reasons;
     }
 
     /** A bundle has come or gone. Trying a refused jar again disturbs nothing, but a rollback does, so that needs a reason. */
     void retryAfter(BundleManifest changed, List<String> digests) {
-        Map<String, String> due = reasons(outcome -> outcome instanceof DeployOutcome.Refused
-                || changed.offers().stream().anyMatch(offer -> outcome.text().contains(" lacks " + offer + " ")));
+        Map<String, String> due = reasons(result -> result.isRefused()
+                || result.cause() instanceof Cause.MissingService(String type) && changed.offers().contains(BundleManifest.SERVICE + type));
         forget(digest -> digests.contains(digest) && due.containsKey(digest));
     }
 
     void forget(Predicate<String> digests) {
-        outcomes.keySet().removeIf(digests);
-        banned.keySet().removeIf(digests);
+        results.keySet().removeIf(digests);
+        banned.keySet().removeIf(key -> digests.test(key.replace(SERVICE_KEY, "")));
     }
 
     void save() throws IOException {

@@ -9,8 +9,6 @@ import org.osgi.framework.Bundle;
 
 /** Health of the node, as far as a replaced bundle can affect it. Called by the deploy thread. */
 public interface NodeHealth {
-    /** No leader: the only problem that may outlast the self-check. */
-    String NO_LEADER = "no leader is known";
     /** A property of the node's identity while the components that need it start. */
     String CLIENTS_WAIT = "tenon.clients.wait";
 
@@ -18,7 +16,7 @@ public interface NodeHealth {
      * What is missing behind the slots, one line each; empty if the node is complete or has not started yet. Waits until all earlier changes
      * of bundles are processed, including handovers.
      */
-    Set<String> complaints();
+    Set<Complaint> complaints();
 
     /**
      * If a leader needs this bundle, hands leadership over and keeps it away until {@link #stayAfterUpdate}, which has to follow whatever the result.

@@ -39,7 +39,7 @@ final class PlanExecutor {
     private final Map<String, Blocked> blocked = new TreeMap<>();
     /** The digests of the jars that have passed their self-check in this process. */
     private final Set<String> checked = new HashSet<>();
-    private final Map<String, String> lastOutcomes = new TreeMap<>();
+    private final Map<String, ChangeResult> lastResults = new TreeMap<>();
     private long steps;
 
     /**
@@ -53,7 +53,7 @@ final class PlanExecutor {
     }
 
     /** A change that could not be made, and for which the plan has no alternative. */
-    private record Blocked(Change change, DeployOutcome outcome, long retryStep, int intervalSteps) {
+    private record Blocked(Change change, ChangeResult outcome, long retryStep, int intervalSteps) {
     }
 
     PlanExecutor(PlanState state, FrameworkBundles framework, BundleContents contents, BundleUpdater updater) {
@@ -66,7 +66,7 @@ final class PlanExecutor {
     /** Counts one interval between two scans of the folder. True if a change is due again, or a second self-check has had a result. */
     boolean step() {
         steps++;
-        Map<BundleJar, DeployOutcome> outcomes = new HashMap<>();
+        Map<BundleJar, ChangeResult> outcomes = new HashMap<>();
         updater.checkProvisional(outcomes::put);
         outcomes.forEach((jar, outcome) -> conclude(new Change(Action.START, 0, jar.symbolicName(), jar.digest()), outcome));
         return !outcomes.isEmpty() || blocked.values().stream().anyMatch(change -> change.retryStep == steps);
@@ -97,7 +97,7 @@ final class PlanExecutor {
             }
             Change change = next.get();
             Optional<BundleJar> before = contents.added(change.name);
-            DeployOutcome outcome = make(change, plan);
+            ChangeResult outcome = make(change, plan);
             conclude(change, outcome);
             before.filter(jar -> contents.added(change.name).isEmpty()).ifPresent(jar -> withdrawn(jar, outcome));
             // Only once for each change, so that there is no endless loop. An old failure of the subject must not become the command's result.
@@ -105,7 +105,7 @@ final class PlanExecutor {
                 plan.find(change.name).map(Plan.Entry::jar).or(() -> before).ifPresent(jar -> state.failed.retryAfter(jar.manifest(),
                         state.addedJars().stream().filter(other -> !other.symbolicName().equals(subject)).map(BundleJar::digest).toList()));
             }
-            result = change.name.equals(subject) ? Optional.of(outcome) : result;
+            result = change.name.equals(subject) ? Optional.of(outcome.outcome()) : result;
         }
         return result;
     }
@@ -136,7 +136,7 @@ final class PlanExecutor {
         return Optional.of(new Change(action, next == RunState.RUNNING ? level : -level, name, plan.digest(name)));
     }
 
-    private DeployOutcome make(Change change, Plan plan) {
+    private ChangeResult make(Change change, Plan plan) {
         String name = change.name;
         return updater.stuck(name).orElseGet(() -> switch (change.action) {
             case INSTALL -> updater.load(state.installation.find(name).orElseThrow(), state.installation.levels().get(name));
@@ -158,7 +158,7 @@ final class PlanExecutor {
                 .flatMap(_ -> contents.ofImage(change.name));
     }
 
-    private void conclude(Change change, DeployOutcome outcome) {
+    private void conclude(Change change, ChangeResult outcome) {
         if (Thread.currentThread().isInterrupted()) {
             return; // The node stops, which says nothing about the jar.
         }
@@ -166,22 +166,22 @@ final class PlanExecutor {
         boolean starts = change.action == Action.START || change.action == Action.START_DEPENDENT;
         if (outcome.isDone() && Set.of(Action.STOP, Action.REMOVE, Action.MAKE_WAY).contains(change.action)) {
             applied.put(change.name, change.action == Action.STOP ? RunState.STOPPED : RunState.ABSENT);
-        } else if (change.action != Action.REPLACE && !(outcome instanceof DeployOutcome.Refused)) {
+        } else if (change.action != Action.REPLACE && !outcome.isRefused()) {
             applied.put(change.name, outcome.isDone() && starts ? RunState.RUNNING : actualState(change.name));
         }
         if (outcome.isDone()) {
-            lastOutcomes.put(change.name, outcome.text());
+            lastResults.put(change.name, outcome);
             framework.find(change.name).filter(bundle -> (loads || starts) && updater.hasPassed(bundle)).ifPresent(_ -> checked.add(change.digest));
-        } else if ((loads && !change.digest.isEmpty() || starts && isUnchecked(change)) && !BundleUpdater.isPostponed(outcome)) {
+        } else if ((loads && !change.digest.isEmpty() || starts && isUnchecked(change)) && outcome.cause() != Cause.Kind.STILL_LEADS) {
             state.failed.add(change.digest, outcome, state.stored);
-            lastOutcomes.remove(change.name);
+            lastResults.remove(change.name);
         } else {
             int interval = blocked.containsKey(change.name) ? Math.min(2 * blocked.get(change.name).intervalSteps, MAX_RETRY_STEPS) : MIN_RETRY_STEPS;
-            blocked.put(change.name, new Blocked(change, outcome, outcome instanceof DeployOutcome.Refused ? steps + interval : Long.MAX_VALUE, interval));
+            blocked.put(change.name, new Blocked(change, outcome, outcome.isRefused() ? steps + interval : Long.MAX_VALUE, interval));
         }
     }
 
-    private void withdrawn(BundleJar jar, DeployOutcome outcome) {
+    private void withdrawn(BundleJar jar, ChangeResult outcome) {
         // The flags of a jar that has failed stay valid while it is in the folder, as they do at a start.
         if (state.addedJars().stream().noneMatch(other -> other.source() == JarSource.FOLDER && other.symbolicName().equals(jar.symbolicName()))) {
             state.flags.withdraw(jar.name().text());
@@ -216,7 +216,7 @@ final class PlanExecutor {
         return reasons;
     }
 
-    Optional<String> lastOutcome(String name) {
-        return Optional.ofNullable(lastOutcomes.get(name));
+    Optional<ChangeResult> lastResult(String name) {
+        return Optional.ofNullable(lastResults.get(name));
     }
 }

@@ -73,8 +73,11 @@ record PlanReport(List<PlannedBundle> bundles, List<DeployedFile> files, List<St
             Optional<String> waits = Optional.ofNullable(executor.blocked().getOrDefault(name, state.deferred.get(jar.digest())));
             return new DeployedFile(file, waits.isPresent() ? State.WAITING : State.DEPLOYED, waits.orElse(jar.text() + " is used again after a restart"));
         }
-        String text = executor.lastOutcome(name).orElse(jar.text() + (used.state() == RunState.RUNNING ? " runs" : BundleUpdater.INSTALLED));
-        return new DeployedFile(file, State.DEPLOYED, !text.endsWith(BundleUpdater.INSTALLED) ? text : used.state() == RunState.RUNNING
+        Optional<ChangeResult> last = executor.lastResult(name);
+        boolean isPlannedToRun = used.state() == RunState.RUNNING;
+        boolean isOnlyLoaded = last.map(result -> result.cause() == Cause.Kind.ONLY_LOADED).orElse(!isPlannedToRun);
+        String text = last.map(ChangeResult::text).orElse(jar.text() + (isPlannedToRun ? " runs" : " is installed"));
+        return new DeployedFile(file, State.DEPLOYED, !isOnlyLoaded ? text : isPlannedToRun
                 ? jar.text() + " is in place and starts with the node"
                 : text + (used.reason().startsWith("runs") ? ", and " : ", and stopped: ") + used.reason());
     }

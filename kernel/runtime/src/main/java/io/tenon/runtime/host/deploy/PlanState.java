@@ -69,7 +69,7 @@ final class PlanState {
 
     /** The plan of the next start, which can also replace a bundle whose packages are in use. */
     Plan nextPlan() {
-        return plan(Choices.NONE, failed.reasons(outcome -> !outcome.text().contains(FrameworkBundles.PINNED)));
+        return plan(Choices.NONE, failed.reasons(result -> result.cause() != Cause.Kind.PINNED));
     }
 
     private Plan plan(Choices untilRestart, Map<String, String> unusable) {

@@ -3,10 +3,11 @@ package io.tenon.runtime.host.deploy;
 import io.tenon.spi.consensus.ConsensusProvider;
 import io.tenon.spi.log.LogStore;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.Constants;
@@ -28,16 +29,16 @@ record SelfCheck(ComponentCheck components, NodeHealth health, TrialVersions tri
      *
      * @param complaints of the node; empty while it starts, because its missing parts change then
      */
-    record Before(Set<String> lameComponents, Optional<Set<String>> complaints) {
+    record Before(Set<String> lameComponents, Optional<Set<Complaint>> complaints) {
         static final Before STARTING = new Before(Set.of(), Optional.empty());
     }
 
     /** @param bundle that is to be replaced */
     Before before(Optional<Bundle> bundle) {
-        Set<String> complaints = new TreeSet<>(health.complaints());
+        Set<Complaint> complaints = new HashSet<>(health.complaints());
         if (bundle.filter(SelfCheck::decidesWhoLeads).isEmpty()) {
             // The cluster may lose its leader at the same moment for another reason.
-            complaints.add(NodeHealth.NO_LEADER);
+            complaints.add(Complaint.NO_LEADER);
         }
         return new Before(bundle.map(components::lame).orElse(Set.of()), Optional.of(complaints));
     }
@@ -54,30 +55,30 @@ record SelfCheck(ComponentCheck components, NodeHealth health, TrialVersions tri
     }
 
     /** Waits until the bundle's version has passed. Returns the reason if it failed or took too long. */
-    Optional<String> complaint(Bundle bundle, Before before) {
+    Optional<Complaint> complaint(Bundle bundle, Before before) {
         long waitedNanos = 0;
         while (true) {
-            Optional<String> failure = failure(bundle);
+            Optional<Complaint> failure = failure(bundle).map(Complaint::new);
             if (failure.isPresent()) {
                 return failure;
             }
             long askedNanos = System.nanoTime();
-            List<String> missing = components.complaints(bundle, before.lameComponents);
+            List<Complaint> missing = components.complaints(bundle, before.lameComponents);
             long roundNanos = System.nanoTime();
-            DeployClock rate = missing.stream().anyMatch(one -> one.endsWith(ComponentCheck.UNAVAILABLE)) ? new DeployClock(() -> false) : clock;
+            DeployClock rate = missing.stream().anyMatch(one -> one.cause() == Cause.Kind.NOT_CREATED) ? new DeployClock(() -> false) : clock;
             // A broken component can block each request for its service for seconds.
             waitedNanos += rate.counted(roundNanos - askedNanos);
-            Set<String> complaints = newComplaints(before);
+            List<Complaint> complaints = newComplaints(before);
             // Again, for failures that the node has recorded meanwhile.
-            failure = failure(bundle);
+            failure = failure(bundle).map(Complaint::new);
             if (failure.isPresent() || missing.isEmpty() && complaints.isEmpty()) {
                 return failure;
             }
-            Duration patience = missing.isEmpty() && complaints.equals(Set.of(NodeHealth.NO_LEADER)) ? health.electionPatience() : Duration.ZERO;
-            Duration allowed = limit.plus(patience);
+            boolean awaitsElection = missing.isEmpty() && complaints.stream().allMatch(one -> one.cause() == Cause.Kind.NO_LEADER);
+            Duration allowed = awaitsElection ? limit.plus(health.electionPatience()) : limit;
             if (waitedNanos >= allowed.toNanos() || Thread.currentThread().isInterrupted()) {
-                String what = missing.isEmpty() ? complaints.iterator().next() : missing.getFirst();
-                return Optional.of(what + " after " + allowed.toMillis() + " ms");
+                Complaint first = missing.isEmpty() ? complaints.getFirst() : missing.getFirst();
+                return Optional.of(new Complaint(first.cause(), first.text() + " after " + allowed.toMillis() + " ms"));
             }
             waitedNanos += rate.counted(endRound(roundNanos));
         }
@@ -110,11 +111,9 @@ record SelfCheck(ComponentCheck components, NodeHealth health, TrialVersions tri
         return trialVersions.failures(bundle.getBundleId()).stream().findFirst().or(() -> components.failure(bundle));
     }
 
-    private Set<String> newComplaints(Before before) {
-        Set<String> now = new TreeSet<>(health.complaints());
-        return before.complaints.map(known -> {
-            now.removeAll(known);
-            return now;
-        }).orElse(Set.of());
+    private List<Complaint> newComplaints(Before before) {
+        Set<Complaint> now = health.complaints();
+        return before.complaints.map(known -> now.stream().filter(one -> !known.contains(one)).sorted(Comparator.comparing(Complaint::text)).toList())
+                .orElse(List.of());
     }
 }

@@ -89,15 +89,15 @@ abstract class BundleUpdaterFixture {
         }
 
         @Override
-        public Set<String> complaints() {
+        public Set<Complaint> complaints() {
             assertFalse(leaving, "a member that is leaving cannot be elected, so the check must not wait for it");
             boolean first = !asked;
             asked = true;
             if (!first && unusableUntil.getAsBoolean()) {
-                return Set.of("the storage engine is not attached", "old trouble");
+                return Set.of(new Complaint("the storage engine is not attached"), new Complaint("old trouble"));
             }
             return find(NAME).filter(bundle -> bundle.getVersion().toString().equals(unusable)).isPresent()
-                    ? Set.of("the keyspace is not available", "old trouble") : Set.of("old trouble");
+                    ? Set.of(new Complaint("the keyspace is not available"), new Complaint("old trouble")) : Set.of(new Complaint("old trouble"));
         }
 
         @Override
@@ -160,10 +160,10 @@ abstract class BundleUpdaterFixture {
     /** Replaces the bundle, or installs and starts it. */
     DeployOutcome deploy(BundleJar jar) {
         if (find(jar.symbolicName()).isPresent()) {
-            return bundleUpdater.replace(jar);
+            return bundleUpdater.replace(jar).outcome();
         }
         assertTrue(bundleUpdater.load(jar, Installation.NODE_LEVEL).isDone());
-        return bundleUpdater.startLoaded(jar.symbolicName(), Optional.empty());
+        return bundleUpdater.startLoaded(jar.symbolicName(), Optional.empty()).outcome();
     }
 
     Bundle ofImage(Path jar, int level) throws BundleException {
@@ -187,6 +187,10 @@ abstract class BundleUpdaterFixture {
     static void assertRuns(String version, Bundle bundle) {
         assertEquals(Bundle.ACTIVE, bundle.getState());
         assertEquals(version, bundle.getVersion().toString());
+    }
+
+    static String rolledBack(ChangeResult result) {
+        return rolledBack(result.outcome());
     }
 
     static String rolledBack(DeployOutcome outcome) {

@@ -54,10 +54,10 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         Bundle bundle = imageOne();
         ClassLoader before = bundle.adapt(BundleWiring.class).getClassLoader();
         node.handsOver = false;
-        DeployOutcome outcome = deploy(content(jar("2.0.0", TestActivators.Good.class)));
+        ChangeResult result = bundleUpdater.replace(content(jar("2.0.0", TestActivators.Good.class)));
         assertEquals(new DeployOutcome.Refused("org.a 2.0.0 has to wait: this member is the leader, and no other member took leadership over; "
-                + "nothing was changed"), outcome);
-        assertTrue(BundleUpdater.isPostponed(outcome));
+                + "nothing was changed"), result.outcome());
+        assertEquals(Cause.Kind.STILL_LEADS, result.cause());
         assertFalse(node.leaving);
         assertRuns("1.0.0", bundle);
         assertSame(before, bundle.adapt(BundleWiring.class).getClassLoader());
@@ -67,9 +67,34 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
     void removalIsRefusedIfLeadershipStays() {
         Bundle bundle = deployGood("1.0.0");
         node.handsOver = false;
-        assertTrue(BundleUpdater.isPostponed(bundleUpdater.remove(NAME)));
+        assertEquals(Cause.Kind.STILL_LEADS, bundleUpdater.remove(NAME).cause());
         assertFalse(node.leaving);
         assertRuns("1.0.0", bundle);
+    }
+
+    @Test
+    void restartKeepsTheJarAndLetsCallsWait() throws BundleException {
+        Bundle bundle = imageOne();
+        jar("1.0.0", TestActivators.Broken.class);
+        List<Boolean> stopsAsReplaced = new ArrayList<>();
+        bundles.addBundleListener((org.osgi.framework.SynchronousBundleListener) event -> {
+            if (event.getType() == org.osgi.framework.BundleEvent.STOPPED) {
+                stopsAsReplaced.add(trialVersions.isBeingReplaced(bundle.getBundleId()));
+            }
+        });
+        assertEquals("org.a 1.0.0 runs", bundleUpdater.restart(NAME).text());
+        assertEquals(List.of(true), stopsAsReplaced);
+        assertEquals(1, node.handovers);
+        assertRuns("1.0.0", bundle);
+    }
+
+    @Test
+    void restartRefusesKernelAndStoppedBundles() throws BundleException {
+        Bundle bundle = ofImage(jar("1.0.0", TestActivators.Good.class), 1);
+        assertEquals(new DeployOutcome.Refused("org.a is part of the kernel or a library, which restarts only with the node"), bundleUpdater.restart(NAME));
+        bundle.stop();
+        assertEquals(new DeployOutcome.Refused("org.a does not run; to start it, run: start org.a"), bundleUpdater.restart(NAME));
+        assertEquals(Bundle.RESOLVED, bundle.getState());
     }
 
     @Test
@@ -243,8 +268,9 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
             }
         });
         node.unusableUntil = () -> true;
-        assertEquals("org.a 2.0.0 failed: the store is in use; 1.0.0 does not work again: the store is in use; the node restarts",
-                rolledBack(deploy(content(jar("2.0.0", TestActivators.Good.class)))));
+        ChangeResult result = bundleUpdater.replace(content(jar("2.0.0", TestActivators.Good.class)));
+        assertEquals("org.a 2.0.0 failed: the store is in use; 1.0.0 does not work again: the store is in use; the node restarts", rolledBack(result));
+        assertEquals(Cause.Kind.FORCES_RESTART, result.cause());
         assertEquals(Optional.of("the store is in use"), bundleUpdater.restartReason());
     }
 

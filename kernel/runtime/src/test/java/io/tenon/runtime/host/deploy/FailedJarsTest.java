@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.runtime.plan.BundleManifest;
 import io.tenon.runtime.plan.Choices;
 import java.io.IOException;
@@ -26,15 +25,15 @@ class FailedJarsTest {
         return new FailedJars(temp.resolve("deploy-failed"));
     }
 
-    private static DeployOutcome rolledBack(String text) {
-        return new DeployOutcome.RolledBack(text, Duration.ZERO);
+    private static ChangeResult rolledBack(String text) {
+        return ChangeResult.rolledBack(Cause.Kind.OTHER, text, Duration.ZERO);
     }
 
     @Test
     void banIsKeptUntilItIsForgotten() throws IOException {
         FailedJars jars = jars();
         jars.add("d1", rolledBack("broken \"on purpose\"\nmore"), Choices.NONE);
-        jars.add("d2", new DeployOutcome.Refused("does not fit"), Choices.NONE);
+        jars.add("d2", ChangeResult.refused("does not fit"), Choices.NONE);
         jars.save();
         assertEquals(Map.of("d1", "is left out, because it failed before: broken 'on purpose'; touch the file to try it again"), jars().reasons(_ -> true));
         jars.forget("d1"::equals);
@@ -46,20 +45,28 @@ class FailedJarsTest {
     void jarThatHasWorkedIsBannedOnlyIfItForcesARestart() throws IOException {
         Choices worked = Choices.NONE.with(new Choices.Choice(Choices.Kind.DEPLOYED, "org.a", "d1", Map.of()));
         FailedJars jars = jars();
-        jars.add("d1", rolledBack("its port is in use"), worked);
+        jars.add("d1", rolledBack("its own text says; the node restarts"), worked);
         jars.save();
         assertEquals(Optional.empty(), jars().outcome("d1"));
-        jars.add("d1", rolledBack("it holds a lock; the node restarts"), worked);
+        jars.add("d1", ChangeResult.rolledBack(Cause.Kind.FORCES_RESTART, "it holds a lock", Duration.ZERO), worked);
         jars.save();
         assertTrue(jars().outcome("d1").isPresent());
     }
 
     @Test
-    void rollbackIsRetriedOnlyWhenItsServiceComes() {
+    void rollbackIsRetriedOnlyWhenItsServiceComes() throws IOException {
         FailedJars jars = jars();
-        jars.add("d1", rolledBack("its component a lacks the service org.Door after 3000 ms"), Choices.NONE);
-        jars.add("d2", rolledBack("its component b lacks the service org.Doorbell after 3000 ms"), Choices.NONE);
-        jars.retryAfter(BundleManifest.of(Map.of("Provide-Capability", "osgi.service;objectClass=org.Door"), "door.jar"), List.of("d1", "d2"));
-        assertEquals(Set.of("d2"), jars.reasons(_ -> true).keySet());
+        jars.add("d1", ChangeResult.rolledBack(new Cause.MissingService("org.Door"), "it waits", Duration.ZERO), Choices.NONE);
+        jars.add("d2", ChangeResult.rolledBack(new Cause.MissingService("org.Doorbell"), "it waits", Duration.ZERO), Choices.NONE);
+        jars.add("d3", rolledBack("its own text says that it lacks the service org.Door today"), Choices.NONE);
+        jars.save();
+        for (FailedJars nowOrAfterRestart : List.of(jars, jars())) {
+            nowOrAfterRestart.retryAfter(BundleManifest.of(Map.of("Provide-Capability", "osgi.service;objectClass=org.Door"), "door.jar"),
+                    List.of("d1", "d2", "d3"));
+            assertEquals(Set.of("d2", "d3"), nowOrAfterRestart.reasons(_ -> true).keySet());
+        }
+        jars.forget("d3"::equals);
+        jars.save();
+        assertEquals("d2 it waits\nd2:service org.Doorbell\n", Files.readString(temp.resolve("deploy-failed")));
     }
 }
