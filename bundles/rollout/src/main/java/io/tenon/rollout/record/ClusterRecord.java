@@ -34,6 +34,11 @@ public record ClusterRecord(Version version, ClusterChoices accepted, Optional<R
         public boolean isAfter(Version other) {
             return compareTo(other) > 0;
         }
+
+        @Override
+        public String toString() {
+            return "term " + term + " and sequence " + sequence;
+        }
     }
 
     public ClusterRecord {

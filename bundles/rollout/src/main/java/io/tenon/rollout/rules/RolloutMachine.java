@@ -4,7 +4,6 @@ import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.rollout.record.ChangeRequest;
 import io.tenon.rollout.record.ClusterRecord;
-import io.tenon.rollout.record.ClusterRecord.Version;
 import io.tenon.rollout.record.MemberCheck;
 import io.tenon.rollout.record.MemberReport;
 import io.tenon.rollout.record.PeerView;
@@ -18,12 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The part of one member in the cluster's rollouts (ADR 96). It follows the newest record, writes new ones while the member leads ({@link RolloutLeader}), tries
- * changes ({@link MemberTrial}) and adopts the accepted ones ({@link ChoiceAdoption}). Owned by one thread.
+ * The part of one member in the cluster's rollouts (ADR 96). It keeps the {@link ReplicatedRecord}, holds the start until it knows that record
+ * ({@link StartWait}), decides the next version while the member leads ({@link RolloutLeader}), tries changes ({@link MemberTrial}) and adopts the accepted
+ * ones ({@link ChoiceAdoption}). Owned by one thread.
  *
  * <p>After each {@link #step}, the driver makes {@link #saved} durable. Only then does it publish {@link #report} and run the step's task.
  */
@@ -31,35 +30,28 @@ public final class RolloutMachine {
     public static final long CALL_TIMEOUT_MILLIS = 3_000;
     /** A member takes a change back if it hears no leader with rollouts for this long. */
     static final long LEADER_TIMEOUT_MILLIS = 60_000;
-    /** How long a start waits to learn whether the newest record is committed, if it {@link #mayNeverHearEnough}. */
+    /** How long a start waits to learn whether the newest record is committed, if some members store none. */
     static final long START_TIMEOUT_MILLIS = 10_000;
     private static final Answer NOT_ASKED = new Answer(0, Presence.ABSENT, "has not been asked yet", Optional.empty());
 
     private final long self;
     private final String name;
+    private final ReplicatedRecord record;
+    private final StartWait start;
     private final ChoiceAdoption adoption;
     private final Map<Long, Answer> answers = new HashMap<>();
     /** When each member last had this member's record. */
     private final Map<Long, Long> presentMillis = new HashMap<>();
     private final Map<String, MemberCheck> checks = new TreeMap<>();
     private LocalCondition member = new LocalCondition(0, 0, List.of(), false, Map.of(), Optional.of("it starts"), 0);
-    /** Invariant: its term is not above the member's, and its version only grows. */
-    private ClusterRecord record;
-    /** The newest record that is known to be committed. The member acts only on this one. */
-    private Optional<ClusterRecord> committed;
     private Optional<MemberTrial> trial;
     private Optional<MemberReport.Request> request = Optional.empty();
     /** The task that runs. */
     private Optional<MemberTask> task = Optional.empty();
     private boolean isTaskOfTrial;
-    /** The last term in which this member, as the leader, has read the records of a quorum. */
-    private long readTerm;
     private long writtenMillis;
     private long leaderHeardMillis;
-    private long caughtUpMillis = Long.MAX_VALUE;
     private long firstStepMillis = Long.MAX_VALUE;
-    private boolean isInformed;
-    private boolean hasGivenUpAsking;
     private Optional<String> fatalError = Optional.empty();
     private long settledNumber;
 
@@ -76,11 +68,8 @@ public final class RolloutMachine {
     public RolloutMachine(long self, String name, SavedState saved, long term) {
         this.self = self;
         this.name = name;
-        ClusterRecord stored = saved.record();
-        // The log was replaced by a recovery. The old term would make the record newer than those of the next leaders.
-        boolean isFromOtherLog = stored.version().term() > term;
-        record = isFromOtherLog ? stored.with(new Version(0, stored.version().sequence())) : stored;
-        committed = Optional.of(record).filter(_ -> saved.isCommitted() && !isFromOtherLog);
+        record = new ReplicatedRecord(saved, term);
+        start = new StartWait(self, record);
         trial = saved.trial().map(MemberTrial::new);
         adoption = new ChoiceAdoption(saved);
     }
@@ -119,20 +108,18 @@ public final class RolloutMachine {
         answers.keySet().removeIf(peer -> member.members().stream().noneMatch(known -> known.id() == peer));
         presentMillis.keySet().removeIf(peer -> member.members().stream().noneMatch(known -> known.id() == peer));
         firstStepMillis = Math.min(firstStepMillis, nowMillis);
-        caughtUpMillis = member.isCaughtUp() ? Math.min(caughtUpMillis, nowMillis) : caughtUpMillis;
-        follow();
-        if (member.leader() == self) {
+        record.follow(member.term(), peerReports().toList());
+        if (member.leader() == self && record.isCurrent(member.term())) {
             lead(nowMillis, wallMillis);
         }
-        if (!isInformed && member.isCaughtUp() && peerWithRefusedChoices().isEmpty()) {
-            hasGivenUpAsking = !hasHeardEnough() && nowMillis - caughtUpMillis >= START_TIMEOUT_MILLIS && mayNeverHearEnough();
-            isInformed = hasGivenUpAsking || hasHeardEnough();
+        if (!start.isOver() && member.isCaughtUp()) {
+            start.step(members(), member.leader(), peer -> answers.containsKey(peer) ? answers.get(peer).askedMillis : -1, nowMillis);
         }
-        committed.filter(_ -> isInformed).ifPresent(known -> superviseTrial(known, nowMillis));
+        record.committed().filter(_ -> start.isOver()).ifPresent(known -> superviseTrial(known, nowMillis));
         fatalError = trial.flatMap(last -> last.superviseTask(nowMillis));
         // A start first asks whether the last trial was accepted. But the change itself may be what keeps the member from catching up.
         boolean revertsUninformed = nowMillis - firstStepMillis >= START_TIMEOUT_MILLIS && trial.filter(MemberTrial::hasToRevert).isPresent();
-        if (task.isPresent() || !(isInformed || revertsUninformed)) {
+        if (task.isPresent() || !(start.isOver() || revertsUninformed)) {
             return Optional.empty();
         }
         task = nextTask(nowMillis);
@@ -149,93 +136,30 @@ public final class RolloutMachine {
         return peer.started() || answer.presence != Presence.PRESENT ? answer : new Answer(answer.askedMillis, Presence.ABSENT, "has not started", Optional.empty());
     }
 
-    private void follow() {
-        for (MemberReport report : peerReports().filter(report -> report.record().version().term() <= member.term()).toList()) {
-            Version version = report.record().version();
-            record = version.isAfter(record.version()) ? report.record() : record;
-            if (report.isCommitted() && report.record().exists() && committed.filter(known -> !version.isAfter(known.version())).isEmpty()) {
-                committed = Optional.of(report.record());
-            }
-        }
-    }
-
-    private boolean isCommitted() {
-        return committed.filter(known -> known.version().equals(record.version())).isPresent();
-    }
-
     private void lead(long nowMillis, long wallMillis) {
-        List<PeerView> members = members();
-        if (readTerm != member.term()) {
-            if (!hasReadQuorum(members)) {
+        if (!record.hasReadQuorum()) {
+            record.readQuorum(members());
+            if (!record.hasReadQuorum()) {
                 return;
             }
-            readTerm = member.term();
             writtenMillis = nowMillis;
             presentMillis.clear();
         }
-        if (record.exists() && record.version().term() < member.term()) {
-            write(record, nowMillis);
-            members = members();
+        if (record.isOfEarlierTerm()) {
+            write(record.newest(), nowMillis);
         }
-        List<PeerView> current = members.stream().map(this::requireRecord).toList();
+        List<PeerView> current = record.holders(members());
         current.forEach(peer -> presentMillis.merge(peer.id(), nowMillis, (last, now) -> peer.presence() == Presence.PRESENT ? now : last));
-        if (Quorums.isRecordQuorum(current, this::isInTerm)) {
-            committed = Optional.of(record);
+        if (record.commit(current)) {
             leaderHeardMillis = nowMillis;
-            new RolloutLeader(new RolloutView(self, self, record, current), nowMillis - writtenMillis, peer -> nowMillis - presentMillis.get(peer))
+            new RolloutLeader(new RolloutView(self, self, record.newest(), current), nowMillis - writtenMillis, peer -> nowMillis - presentMillis.get(peer))
                     .next(wallMillis).ifPresent(next -> write(next, nowMillis));
         }
     }
 
-    private boolean isInTerm(PeerView peer) {
-        return peer.presentReport().filter(report -> report.term() == member.term()).isPresent();
-    }
-
-    /** A member without a record may be the replacement of one that had the newest. */
-    private boolean hasReadQuorum(List<PeerView> members) {
-        boolean allAnswer = members.stream().allMatch(peer -> peer.isLearner() || isInTerm(peer) || peer.presence() == Presence.FOREIGN
-                || peer.presence() == Presence.REFUSING);
-        return Quorums.isRecordQuorum(members, peer -> isInTerm(peer) && (allAnswer || !record.exists() || peer.report().orElseThrow().record().exists()));
-    }
-
-    private PeerView requireRecord(PeerView peer) {
-        return peer.presentReport().filter(report -> !report.record().version().equals(record.version())).isEmpty() ? peer
-                : new PeerView(peer.id(), peer.name(), peer.isLearner(), Presence.ABSENT, "does not store the cluster's record", Optional.empty());
-    }
-
     private void write(ClusterRecord next, long nowMillis) {
-        record = next.with(new Version(member.term(), record.version().sequence() + 1));
+        record.write(next);
         writtenMillis = nowMillis;
-    }
-
-    /** At a start: true once the member has the newest choices, as far as the peers that answer can tell. A peer that is down does not delay that. */
-    private boolean hasHeardEnough() {
-        List<PeerView> heard = members().stream().filter(peer -> peer.id() == self
-                || (answers.containsKey(peer.id()) && answers.get(peer.id()).askedMillis >= caughtUpMillis)).toList();
-        List<PeerView> present = heard.stream().filter(peer -> peer.presence() == Presence.PRESENT).toList();
-        // A member that has caught up has a leader, so the leader's silence is only a lost answer.
-        boolean isEnough = present.stream().anyMatch(peer -> peer.id() == member.leader()) ? Quorums.isRecordQuorum(members(), present::contains)
-                : heard.size() == member.members().size() && heard.stream().anyMatch(peer -> peer.id() == member.leader() && peer.presence() != Presence.ABSENT);
-        boolean isNewest = isCommitted() && peerReports().noneMatch(report -> report.record().version().isAfter(record.version()));
-        // While a rollout runs, its versions follow one another quickly, and each has the same accepted choices.
-        boolean isRunning = record.running().isPresent() && committed.flatMap(ClusterRecord::running).map(Rollout::id).equals(record.running().map(Rollout::id));
-        return isEnough && (isNewest || isRunning);
-    }
-
-    /**
-     * A member that has caught up has a leader and a quorum, so their reports come sooner or later. But a quorum that includes members without a record, such
-     * as those of etcd, may be unable to commit one, and a silent peer may be such a member too.
-     */
-    private boolean mayNeverHearEnough() {
-        List<PeerView> members = members();
-        return members.stream().anyMatch(peer -> peer.id() == member.leader() && peer.presence() != Presence.ABSENT)
-                && members.stream().anyMatch(peer -> peer.presence() == Presence.FOREIGN || peer.presence() == Presence.REFUSING);
-    }
-
-    /** A new member must not serve without the cluster's protections only because it exchanges no choices with the peers that have them. */
-    private Optional<PeerView> peerWithRefusedChoices() {
-        return members().stream().filter(peer -> !record.exists() && peer.presence() == Presence.REFUSING
-                && peer.report().filter(report -> report.record().exists()).isPresent()).findFirst();
     }
 
     private void superviseTrial(ClusterRecord known, long nowMillis) {
@@ -283,7 +207,7 @@ public final class RolloutMachine {
         } else if (isTaskOfTrial) {
             return trial.orElseThrow().nextTask(nowMillis, member);
         }
-        return committed.flatMap(known -> adoption.nextTask(nowMillis).or(() -> requests.stream()
+        return record.committed().flatMap(known -> adoption.nextTask(nowMillis).or(() -> requests.stream()
                 .filter(asked -> asked.number() == known.nextNumber() && !checks.containsKey(asked.id()) && RolloutPlan.fits(asked, known)).findFirst()
                 .map(asked -> new MemberTask.Check(asked.id(), known.accepted().changeOf(name, asked.edits())))));
     }
@@ -306,34 +230,30 @@ public final class RolloutMachine {
     }
 
     public RolloutView view() {
-        return new RolloutView(self, member.leader(), committed.filter(ClusterRecord::exists).orElse(record), members());
+        return new RolloutView(self, member.leader(), record.committed().filter(ClusterRecord::exists).orElse(record.newest()), members());
     }
 
     public MemberReport report() {
         var status = new MemberReport.Status(member.values(), trial.flatMap(MemberTrial::cleanup).or(member::obstacle), settledNumber, adoption.problems());
-        return new MemberReport(member.term(), record, isCommitted(), status, request, checks, trial.map(MemberTrial::report));
+        return new MemberReport(member.term(), record.newest(), record.isCommitted(), status, request, checks, trial.map(MemberTrial::report));
     }
 
     public SavedState saved() {
-        return new SavedState(record, isCommitted(), trial.map(MemberTrial::note), adoption.owned(), adoption.adopted());
+        return new SavedState(record.newest(), record.isCommitted(), trial.map(MemberTrial::note), adoption.owned(), adoption.adopted());
     }
 
     /** Why the member must not serve its first client yet. */
     public Optional<String> startObstacle() {
-        if (!isInformed) {
-            return peerWithRefusedChoices().map(peer -> peer.name() + " has the cluster's choices, but " + peer.reason()
-                    + ". Correct that on all members, or start this one with --tenon-rollout=off to serve without the choices")
-                    .or(() -> Optional.of("it asks the other members for the cluster's choices" + members().stream()
-                            .filter(peer -> peer.presence() == Presence.ABSENT).map(peer -> "; " + peer.name() + " " + peer.reason())
-                            .collect(Collectors.joining())));
+        if (!start.isOver()) {
+            return Optional.of(start.reason(members()));
         }
         // Without a committed record, the member serves with the choices that it has kept.
-        return trial.flatMap(MemberTrial::cleanup).or(() -> committed.flatMap(_ -> adoption.startObstacle()));
+        return trial.flatMap(MemberTrial::cleanup).or(() -> record.committed().flatMap(_ -> adoption.startObstacle()));
     }
 
     /** True if the start has gone on without the answers that tell the cluster's choices. */
     public boolean hasGivenUpAsking() {
-        return hasGivenUpAsking;
+        return start.hasGivenUp();
     }
 
     /** True if the result of the running task no longer counts, so that the driver may end it early. It still has to report a result. */
@@ -353,7 +273,7 @@ public final class RolloutMachine {
 
     /** True while the member should ask its peers often. */
     public boolean isActive() {
-        return (member.isCaughtUp() && !isInformed) || record.running().isPresent() || !isCommitted() || !isTrialOver() || request.isPresent()
-                || peerReports().anyMatch(report -> report.request().isPresent());
+        return (member.isCaughtUp() && !start.isOver()) || record.newest().running().isPresent() || !record.isCommitted() || !isTrialOver()
+                || request.isPresent() || peerReports().anyMatch(report -> report.request().isPresent());
     }
 }
