@@ -333,8 +333,10 @@ final class RolloutAgent {
     private static String describe(RolloutView view) {
         boolean runs = view.record().running().isPresent();
         return last(view.record()).map(rollout -> "a rollout "
-                + (rollout.failure().isEmpty() ? runs ? "runs" : "is accepted" : runs ? "fails" : "is taken back")
+                + (rollout.failure().isEmpty() ? rollout.pausedAfter().isPresent() ? "is paused" : runs ? "runs" : "is accepted"
+                        : runs ? "fails" : "is taken back")
                 + " number=" + rollout.request().number() + " author=\"" + rollout.request().author() + "\" command=\"" + rollout.request().command() + "\""
+                + rollout.pause().flatMap(Rollout.Pause::continuedBy).map(author -> " continued-by=\"" + author + "\"").orElse("")
                 + rollout.failure().map(reason -> " reason=\"" + reason + "\"").orElse("")).orElse("");
     }
 }

@@ -25,4 +25,7 @@ public interface Rollouts {
 
     /** Blocks until the leader has begun to take the running rollout back. */
     void cancel(String author) throws InterruptedException;
+
+    /** Blocks until the leader has ended the pause of this rollout, or has begun to take it back. */
+    void endPause(ChangeRequest request) throws InterruptedException;
 }

@@ -23,7 +23,7 @@ final class ShellRequests implements Rollouts {
     private static final long CHECK_TIMEOUT_MILLIS = 120_000;
     /** A refusal that lasts this long is not that of an election or of one lost answer. */
     private static final long REFUSAL_TIMEOUT_MILLIS = 10_000;
-    private static final long CANCEL_TIMEOUT_MILLIS = 30_000;
+    private static final long CONFIRM_TIMEOUT_MILLIS = 30_000;
 
     private final RolloutAgent agent;
     private final boolean isOff;
@@ -86,11 +86,20 @@ final class ShellRequests implements Rollouts {
     @Override
     public void cancel(String author) throws InterruptedException {
         Rollout running = refresh().record().running().orElseThrow(() -> new IllegalStateException("no rollout is running"));
-        Rollout after = await(new MemberReport.Request(running.request().by(author), Intent.CANCEL), CANCEL_TIMEOUT_MILLIS, view -> view.record().running()
+        Rollout after = await(new MemberReport.Request(running.request().by(author), Intent.CANCEL), CONFIRM_TIMEOUT_MILLIS, view -> view.record().running()
                 .filter(rollout -> rollout.id().equals(running.id()) && rollout.failure().isPresent()).or(() -> view.record().ended(running.id())))
                 .orElseThrow(() -> new IllegalStateException("no leader has confirmed that; a member that hears no leader goes back by itself"));
         if (after.failure().isEmpty()) {
             throw new IllegalStateException("the cluster has already accepted the change; \"rollout undo\" takes it back");
+        }
+    }
+
+    @Override
+    public void endPause(ChangeRequest request) throws InterruptedException {
+        Optional<RolloutView> confirmed = await(new MemberReport.Request(request, Intent.CONTINUE), CONFIRM_TIMEOUT_MILLIS, view -> Optional.of(view)
+                .filter(_ -> view.record().running().filter(rollout -> rollout.id().equals(request.id())).flatMap(Rollout::pausedAfter).isEmpty()));
+        if (confirmed.isEmpty()) {
+            throw new IllegalStateException("no leader has confirmed that; \"rollout status\" shows whether the rollout is still paused");
         }
     }
 

@@ -97,13 +97,13 @@ final class ChangeBuilder {
             case RESET -> each(operands, word -> reset(word, member));
             case APPLY -> apply(path(operands.getFirst()));
             case UNDO -> undo();
-            case STATUS, HISTORY, EXPORT, WAIT, CANCEL -> throw new IllegalStateException(arguments.form().word() + " changes no choice");
+            case STATUS, HISTORY, EXPORT, WAIT, CONTINUE, CANCEL -> throw new IllegalStateException(arguments.form().word() + " changes no choice");
         };
         List<ChoiceEdit> all = edits();
         String command = "rollout " + arguments.form().word() + " " + subjects + (member.isEmpty() ? "" : " " + RolloutArguments.MEMBER + " " + member);
         String shortened = command.length() <= MAX_COMMAND_CHARS ? command : command.substring(0, MAX_COMMAND_CHARS) + "...";
         return new ProposedChange(new ChangeRequest(UUID.randomUUID().toString(), author, shortened, view.record().nextNumber(), all, observeMillis,
-                arguments.without(), undoes), List.copyOf(notes));
+                arguments.without(), undoes, arguments.has(RolloutArguments.PAUSE)), List.copyOf(notes));
     }
 
     /** Each step returns its operand as the history shows it. */

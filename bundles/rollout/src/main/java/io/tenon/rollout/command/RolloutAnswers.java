@@ -1,11 +1,13 @@
 package io.tenon.rollout.command;
 
+import io.tenon.rollout.record.ChangeImpact;
 import io.tenon.rollout.record.ChoiceEdit;
 import io.tenon.rollout.record.ChoiceSubject;
 import io.tenon.rollout.record.ClusterChoices;
 import io.tenon.rollout.record.ClusterChoices.Entry;
 import io.tenon.rollout.record.PeerView;
 import io.tenon.rollout.record.PeerView.Presence;
+import io.tenon.rollout.record.Rollout;
 import io.tenon.rollout.record.RolloutView;
 import io.tenon.rollout.report.ClusterOverview;
 import io.tenon.rollout.report.MemberDifferences;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
 
 /** The answers of {@code rollout} that show the cluster or a plan. The shell aligns lines with tabs as a table. */
 final class RolloutAnswers {
+    static final String AFTER_PAUSE = "'rollout continue' goes on with it, and 'rollout cancel' takes it back.";
     private static final String NONE = "-";
     private static final int MAX_CELL_CHARS = 32;
 
@@ -33,7 +36,7 @@ final class RolloutAnswers {
 
     /** The JSON of a plan. */
     record PlanRow(long number, String command, boolean canBegin, List<String> refusals, List<EditRow> edits, String impact, long observeMillis,
-                   List<StepRow> order, Map<String, String> leftOut, List<String> notes) {
+                   boolean pauses, List<StepRow> order, Map<String, String> leftOut, List<String> notes) {
     }
 
     record StepRow(String member, String role, List<String> steps) {
@@ -65,12 +68,18 @@ final class RolloutAnswers {
             lines.addAll(List.of("", row("Rollout " + rollout.number() + " of " + rollout.author() + " is " + rollout.state() + ": " + rollout.command())));
             rollout.trials().forEach(trial -> lines.add("  " + trialLine(trial)));
             rollout.failure().ifPresent(failure -> lines.add(row("  It has failed: " + failure)));
+            lines.add(nextCommands(view.record().running().orElseThrow()));
         });
         if (arguments.has(RolloutArguments.ALL)) {
             lines.add("");
             lines.addAll(matrix(overview, view));
         }
         return new RolloutAnswer(String.join("\n", lines), overview);
+    }
+
+    /** What an operator can do about a rollout that has not ended. */
+    static String nextCommands(Rollout running) {
+        return running.pausedAfter().isPresent() ? AFTER_PAUSE : "'rollout wait' follows it, and 'rollout cancel' takes it back.";
     }
 
     private static List<String> matrix(ClusterOverview overview, RolloutView view) {
@@ -135,6 +144,10 @@ final class RolloutAnswers {
             lines.add("The members change in this order. Each is observed for " + json.observeMillis() / 1000
                     + " s, and a failure takes the change back on all.");
         }
+        if (plan.canBegin() && json.pauses()) {
+            lines.add(plan.impact() == ChangeImpact.NONE ? "No member has a change to try, so the rollout does not pause."
+                    : "The rollout pauses after the first member that changes.");
+        }
         json.leftOut().forEach((member, reason) -> lines.add(row(member + " is left alone: it " + reason + ".")));
         json.notes().forEach(note -> lines.add(row(note)));
         json.refusals().forEach(refusal -> lines.add(row("Refused: " + refusal)));
@@ -154,6 +167,6 @@ final class RolloutAnswers {
         List<StepRow> order = plan.order().stream()
                 .map(step -> new StepRow(step.member().name(), ClusterOverview.role(step.member(), view), step.check().steps())).toList();
         return new PlanRow(plan.request().number(), plan.request().command(), plan.canBegin(), refusals, RolloutRow.edits(plan.request()),
-                plan.impact().name().toLowerCase(Locale.ROOT), plan.observeMillis(), order, leftOut, notes);
+                plan.impact().name().toLowerCase(Locale.ROOT), plan.observeMillis(), plan.request().pauses(), order, leftOut, notes);
     }
 }

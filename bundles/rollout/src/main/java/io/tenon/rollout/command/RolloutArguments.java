@@ -34,13 +34,14 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
     static final String MEMBER = "--member";
     static final String WITHOUT = "--without";
     static final String OBSERVE = "--observe";
+    static final String PAUSE = "--pause";
     static final Set<String> WITH_VALUE = Set.of(MEMBER, WITHOUT, OBSERVE);
     private static final Duration MIN_OBSERVATION = Duration.ofSeconds(1);
     private static final Duration MAX_OBSERVATION = Duration.ofHours(1);
 
     /** The first word that is not an option. */
     enum Form {
-        STATUS, HISTORY, EXPORT, WAIT, CANCEL, SET, START, STOP, STORAGE, DEPLOY, RESET, APPLY, UNDO;
+        STATUS, HISTORY, EXPORT, WAIT, CONTINUE, CANCEL, SET, START, STOP, STORAGE, DEPLOY, RESET, APPLY, UNDO;
 
         String word() {
             return name().toLowerCase(Locale.ROOT);
@@ -54,9 +55,9 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
             return switch (this) {
                 case STATUS -> List.of(JSON, ALL);
                 case HISTORY, EXPORT, WAIT -> List.of(JSON);
-                case CANCEL -> List.of(JSON, YES);
-                case APPLY, UNDO -> List.of(JSON, YES, OBSERVE, WITHOUT);
-                case SET, START, STOP, STORAGE, DEPLOY, RESET -> List.of(JSON, YES, OBSERVE, WITHOUT, MEMBER);
+                case CONTINUE, CANCEL -> List.of(JSON, YES);
+                case APPLY, UNDO -> List.of(JSON, YES, OBSERVE, PAUSE, WITHOUT);
+                case SET, START, STOP, STORAGE, DEPLOY, RESET -> List.of(JSON, YES, OBSERVE, PAUSE, WITHOUT, MEMBER);
             };
         }
     }
@@ -72,7 +73,7 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
         form.options().forEach(name -> spec.addOption(OptionSpec.builder(name).arity(WITH_VALUE.contains(name) ? "1" : "0")
                 .type(name.equals(WITHOUT) ? String[].class : WITH_VALUE.contains(name) ? String.class : boolean.class).build()));
         switch (form) {
-            case STATUS, HISTORY, EXPORT, WAIT, CANCEL, UNDO -> { }
+            case STATUS, HISTORY, EXPORT, WAIT, CONTINUE, CANCEL, UNDO -> { }
             case STORAGE, APPLY -> spec.addPositional(PositionalParamSpec.builder().index("0").type(String.class).build());
             case SET, START, STOP, DEPLOY, RESET -> spec.addPositional(PositionalParamSpec.builder().index("0..*").type(String[].class).build());
         }

@@ -20,8 +20,10 @@ import io.tenon.rollout.record.PeerView;
 import io.tenon.rollout.record.PeerView.Presence;
 import io.tenon.rollout.record.Rollout;
 import io.tenon.rollout.record.RolloutView;
+import io.tenon.rollout.record.TrialReport;
 import io.tenon.rollout.report.MemberDifferences;
 import io.tenon.rollout.report.MemberDifferences.SubjectDifference;
+import io.tenon.rollout.report.RolloutRow;
 import io.tenon.rollout.report.RowJson;
 import io.tenon.rollout.rules.RolloutPlan;
 import java.io.IOException;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -58,7 +61,8 @@ import org.osgi.service.component.annotations.Reference;
     "tenon.command.usage=rollout wait                 follows the running rollout; rollout cancel takes it back",
     "tenon.command.usage=A change shows its plan, and runs with --yes. It succeeds only if every member of Tenon has it.",
     "tenon.command.usage=--member NAME declares an exception for one member, and --without NAME skips a member.",
-    "tenon.command.usage=--observe DURATION says how long each member is observed."})
+    "tenon.command.usage=--observe DURATION says how long each member is observed.",
+    "tenon.command.usage=--pause stops after the first member that changes, until rollout continue or rollout cancel."})
 public final class RolloutCommand {
     private static final Duration FOLLOW_TIMEOUT = Duration.ofMinutes(2);
     private static final int MAX_WARNINGS = 20;
@@ -123,6 +127,7 @@ public final class RolloutCommand {
             case HISTORY -> format(RolloutAnswers.history(view), arguments);
             case EXPORT -> format(RolloutAnswers.export(requireChoices(view)), arguments);
             case WAIT -> await(arguments, view, operator);
+            case CONTINUE -> endPause(arguments, view, operator);
             case CANCEL -> cancel(arguments, view, operator);
             case SET, START, STOP, STORAGE, DEPLOY, RESET, APPLY, UNDO -> change(arguments, view, operator);
         };
@@ -143,9 +148,9 @@ public final class RolloutCommand {
     }
 
     private String change(RolloutArguments arguments, RolloutView view, Operator operator) throws InterruptedException {
-        view.record().running().map(Rollout::request).ifPresent(running -> {
-            throw new IllegalStateException(RolloutAnswers.row("rollout " + running.number() + " of " + running.author() + " is running: " + running.command())
-                    + "\n'rollout wait' follows it, and 'rollout cancel' takes it back.");
+        view.record().running().map(running -> RolloutRow.of(running, view)).ifPresent(running -> {
+            throw new IllegalStateException(RolloutAnswers.row("rollout " + running.number() + " of " + running.author() + " is " + running.state() + ": "
+                    + running.command()) + "\n" + RolloutAnswers.nextCommands(view.record().running().orElseThrow()));
         });
         try {
             jars.retain(view.record().jarDigests());
@@ -169,7 +174,7 @@ public final class RolloutCommand {
         operator.detach.accept("rollout " + request.number() + " may have begun; 'rollout status' tells");
         rollouts.begin(request);
         operator.progress.accept("Rollout " + request.number() + " has begun. It goes on if this command is interrupted; 'rollout cancel' takes it back.");
-        return answer(follow(request, operator), RolloutOutcome.DONE, arguments);
+        return answer(follow(request, operator), RolloutOutcome::isSuccess, arguments);
     }
 
     /** Without a running rollout, the answer is that of the last one, so that a script gets the same result however late it asks. */
@@ -177,14 +182,28 @@ public final class RolloutCommand {
         Rollout last = view.record().running().or(() -> view.record().history().reversed().stream().findFirst())
                 .orElseThrow(() -> new IllegalStateException("the cluster has had no rollout"));
         operator.progress.accept(RolloutAnswers.row("Rollout " + last.request().number() + " of " + last.request().author() + ": " + last.request().command()));
-        return answer(follow(last.request(), operator), RolloutOutcome.DONE, arguments);
+        return answer(follow(last.request(), operator), RolloutOutcome::isSuccess, arguments);
     }
 
+    private String endPause(RolloutArguments arguments, RolloutView view, Operator operator) throws InterruptedException {
+        Rollout running = view.record().running().orElseThrow(() -> new IllegalStateException("no rollout is paused; 'rollout history' lists the last ones"));
+        ChangeRequest request = running.request();
+        if (running.pausedAfter().isEmpty()) {
+            throw new IllegalStateException("rollout " + request.number() + " is not paused; 'rollout wait' follows it");
+        }
+        operator.detach.accept("rollout " + request.number() + " may go on; 'rollout status' tells");
+        rollouts.endPause(request.by(operator.author));
+        operator.progress.accept(RolloutAnswers.row("Rollout " + request.number() + " of " + request.author() + " goes on: " + request.command()));
+        return answer(follow(request, operator), RolloutOutcome::isSuccess, arguments);
+    }
+
+    /** A member that is silent goes back by itself, so only one that answers and still has the change makes the command fail. */
     private String cancel(RolloutArguments arguments, RolloutView view, Operator operator) throws InterruptedException {
         Rollout running = view.record().running()
                 .orElseThrow(() -> new IllegalStateException("no rollout is running; 'rollout undo' reverses the last one"));
         rollouts.cancel(operator.author);
-        return answer(follow(running.request(), operator), RolloutOutcome.TAKEN_BACK, arguments);
+        return answer(follow(running.request(), operator), result -> result.outcome().equals(RolloutOutcome.TAKEN_BACK)
+                && rollouts.view().members().stream().flatMap(member -> RolloutRow.trial(member, running).stream()).noneMatch(TrialReport::isInUse), arguments);
     }
 
     private RolloutOutcome follow(ChangeRequest request, Operator operator) throws InterruptedException {
@@ -192,9 +211,9 @@ public final class RolloutCommand {
         return new RolloutFollower(rollouts, operator.progress, FOLLOW_TIMEOUT, () -> isStopped).follow(request);
     }
 
-    private static String answer(RolloutOutcome result, String wanted, RolloutArguments arguments) {
+    private static String answer(RolloutOutcome result, Predicate<RolloutOutcome> isWanted, RolloutArguments arguments) {
         String answer = format(new RolloutAnswer(result.text(), result), arguments);
-        if (!result.outcome().equals(wanted) || !result.problems().isEmpty()) {
+        if (!isWanted.test(result)) {
             throw new FailedAnswerException(answer);
         }
         return answer;
@@ -211,7 +230,7 @@ public final class RolloutCommand {
         }
         List<String> names = bundles.bundles().stream().map(bundle -> bundle.name().text()).toList();
         Stream<String> operands = switch (form.get()) {
-            case STATUS, HISTORY, EXPORT, WAIT, CANCEL, UNDO -> Stream.empty();
+            case STATUS, HISTORY, EXPORT, WAIT, CONTINUE, CANCEL, UNDO -> Stream.empty();
             case SET -> view.member(view.self()).flatMap(PeerView::report).stream().flatMap(report -> report.status().values().keySet().stream())
                     .filter(subject -> subject.kind() == Kind.SETTING && TravelRules.refusal(subject.name(), "").isEmpty()).map(ChoiceSubject::name);
             case START, STOP -> names.stream();

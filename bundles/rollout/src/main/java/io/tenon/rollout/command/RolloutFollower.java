@@ -41,22 +41,29 @@ final class RolloutFollower {
     private final Map<String, TrialRow> trials = new TreeMap<>();
 
     /**
-     * The end of a rollout. The names of the components are the fields of its JSON.
+     * The end or the pause of a rollout. The names of the components are the fields of its JSON.
      *
-     * @param outcome  {@code done}, {@code incomplete} if a member lacks the accepted change, {@code taken back}, or {@code unknown}
+     * @param outcome  {@code done}, {@code incomplete} if a member lacks the accepted change, {@code paused}, {@code taken back}, or {@code unknown}
      * @param problems one sentence for each member that lacks the result, or for the reason why the outcome is unknown
      */
     record RolloutOutcome(long number, String outcome, Optional<String> failure, List<String> problems, List<String> leftAlone, List<TrialRow> trials) {
         static final String DONE = "done";
         static final String INCOMPLETE = "incomplete";
+        static final String PAUSED = "paused";
         static final String TAKEN_BACK = "taken back";
         static final String UNKNOWN = "unknown";
+
+        /** True if the members have all that the rollout's author has asked for. */
+        boolean isSuccess() {
+            return (outcome.equals(DONE) || outcome.equals(PAUSED)) && problems.isEmpty();
+        }
 
         String text() {
             List<String> lines = new ArrayList<>();
             lines.add("Rollout " + number + switch (outcome) {
                 case DONE -> " is done.";
                 case INCOMPLETE -> " is accepted, but not every member has it:";
+                case PAUSED -> " is paused. " + RolloutAnswers.AFTER_PAUSE;
                 case TAKEN_BACK -> " was taken back: " + failure.orElseThrow();
                 default -> " cannot be followed any longer. It may go on; 'rollout wait' and 'rollout history' tell more:";
             });
@@ -77,7 +84,7 @@ final class RolloutFollower {
         this.isStopped = isStopped;
     }
 
-    /** Blocks until the rollout of this request has ended, and its members have kept the change or taken it back. */
+    /** Blocks until the rollout of this request is paused, or has ended and its members have kept the change or taken it back. */
     RolloutOutcome follow(ChangeRequest request) throws InterruptedException {
         long ledNanos = System.nanoTime();
         while (!isStopped.getAsBoolean()) {
@@ -88,6 +95,9 @@ final class RolloutFollower {
             }
             Optional<Rollout> running = view.record().running().filter(rollout -> rollout.id().equals(request.id()));
             running.ifPresent(rollout -> show(rollout, view));
+            if (running.flatMap(Rollout::pausedAfter).isPresent()) {
+                return paused(running.get(), view);
+            }
             Optional<PeerView> leader = view.member(view.leader());
             if (running.isPresent() && leader.flatMap(PeerView::presentReport).filter(MemberReport::isCommitted).isPresent()) {
                 ledNanos = System.nanoTime();
@@ -103,6 +113,16 @@ final class RolloutFollower {
 
     private boolean hasPassed(long sinceNanos) {
         return System.nanoTime() - sinceNanos >= timeout.toNanos();
+    }
+
+    private RolloutOutcome paused(Rollout rollout, RolloutView view) {
+        long first = rollout.pausedAfter().orElseThrow();
+        boolean hasChange = rollout.steps().passed().contains(first) && view.member(first).flatMap(PeerView::presentReport).isPresent();
+        if (hasChange) {
+            progress.accept(RolloutAnswers.row(view.name(first) + " has the change, and is observed during the pause."));
+        }
+        List<String> problems = hasChange ? List.of() : List.of(view.name(first) + " has restarted, left or stopped answering since its trial");
+        return new RolloutOutcome(rollout.request().number(), RolloutOutcome.PAUSED, Optional.empty(), problems, List.of(), List.copyOf(trials.values()));
     }
 
     private RolloutOutcome unknown(ChangeRequest request, String reason) {

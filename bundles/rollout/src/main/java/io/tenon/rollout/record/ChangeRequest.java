@@ -14,9 +14,10 @@ import java.util.Optional;
  * @param observeMillis how long each member is observed; empty for the default of the change's {@link ChangeImpact}
  * @param without       the names of the members that take no part. They adopt the result when they can
  * @param undoes        the number of the rollout that this one takes back; 0 if there is none
+ * @param pauses        true if the rollout waits for an operator after the first member that has changed
  */
 public record ChangeRequest(String id, String author, String command, long number, List<ChoiceEdit> edits, Optional<Long> observeMillis, List<String> without,
-                            long undoes) {
+                            long undoes, boolean pauses) {
     public static final int MAX_CHARS = 256 << 10;
 
     public ChangeRequest {
@@ -44,10 +45,10 @@ public record ChangeRequest(String id, String author, String command, long numbe
     }
 
     public ChangeRequest by(String otherAuthor) {
-        return new ChangeRequest(id, otherAuthor, command, number, edits, observeMillis, without, undoes);
+        return new ChangeRequest(id, otherAuthor, command, number, edits, observeMillis, without, undoes, pauses);
     }
 
     public ChangeRequest withEdits(List<ChoiceEdit> other) {
-        return new ChangeRequest(id, author, command, number, other, observeMillis, without, undoes);
+        return new ChangeRequest(id, author, command, number, other, observeMillis, without, undoes, pauses);
     }
 }

@@ -14,9 +14,10 @@ import java.util.TreeMap;
  * @param isCommitted true if the member knows that a quorum has had this version in its term, so that every later leader finds it
  * @param request     the change that an operator asks for in this member's shell
  * @param checks      this member's answers to the requests of all members, by their ids
+ * @param canPause    false for a member of 0.4.0, which drops a pause from the record, and would go on as the leader
  */
 public record MemberReport(long term, ClusterRecord record, boolean isCommitted, Status status, Optional<Request> request, Map<String, MemberCheck> checks,
-                           Optional<TrialReport> trial) {
+                           Optional<TrialReport> trial, boolean canPause) {
 
     /** A command in the shell of a member. */
     public record Request(ChangeRequest change, Intent intent) {
@@ -33,7 +34,9 @@ public record MemberReport(long term, ClusterRecord record, boolean isCommitted,
         /** The leader begins it. */
         BEGIN,
         /** The leader takes it back, if it still runs. */
-        CANCEL
+        CANCEL,
+        /** The leader ends its pause. Only members that {@link #canPause} can read this. */
+        CONTINUE
     }
 
     /**
@@ -67,6 +70,6 @@ public record MemberReport(long term, ClusterRecord record, boolean isCommitted,
 
     /** The report of a peer from which this member accepts no choices: only its status is shown, and whether it has any. */
     public MemberReport statusOnly() {
-        return new MemberReport(term, record.withoutContent(), false, status, Optional.empty(), Map.of(), Optional.empty());
+        return new MemberReport(term, record.withoutContent(), false, status, Optional.empty(), Map.of(), Optional.empty(), canPause);
     }
 }

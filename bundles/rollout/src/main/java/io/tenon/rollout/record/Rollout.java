@@ -11,8 +11,22 @@ import java.util.stream.Stream;
  * @param observeMillis how long each member is observed
  * @param startedMillis since the epoch, by the leader's clock; only shown
  * @param failure       why the change is being taken back, or was; empty while all goes well
+ * @param pause         empty until a rollout that {@link ChangeRequest#pauses} has changed its first member
  */
-public record Rollout(ChangeRequest request, ChangeImpact impact, long observeMillis, long startedMillis, Steps steps, Optional<String> failure) {
+public record Rollout(ChangeRequest request, ChangeImpact impact, long observeMillis, long startedMillis, Steps steps, Optional<String> failure,
+                      Optional<Pause> pause) {
+
+    /**
+     * The wait for an operator.
+     *
+     * @param member      the first one that has passed its trial with a change. No other member has a trial during the pause
+     * @param continuedBy the operator who has ended the pause
+     */
+    public record Pause(long member, Optional<String> continuedBy) {
+        public Pause {
+            Objects.requireNonNull(continuedBy, "continuedBy");
+        }
+    }
 
     /**
      * The progress, by ids of members.
@@ -67,6 +81,8 @@ public record Rollout(ChangeRequest request, ChangeImpact impact, long observeMi
         Objects.requireNonNull(impact, "impact");
         Objects.requireNonNull(steps, "steps");
         Objects.requireNonNull(failure, "failure");
+        // A record of 0.4.0 lacks the field.
+        pause = Objects.requireNonNullElse(pause, Optional.empty());
     }
 
     public String id() {
@@ -74,10 +90,19 @@ public record Rollout(ChangeRequest request, ChangeImpact impact, long observeMi
     }
 
     public Rollout with(Steps next) {
-        return new Rollout(request, impact, observeMillis, startedMillis, next, failure);
+        return new Rollout(request, impact, observeMillis, startedMillis, next, failure, pause);
     }
 
     public Rollout failing(String reason) {
-        return new Rollout(request, impact, observeMillis, startedMillis, steps, Optional.of(reason));
+        return new Rollout(request, impact, observeMillis, startedMillis, steps, Optional.of(reason), pause);
+    }
+
+    public Rollout with(Pause next) {
+        return new Rollout(request, impact, observeMillis, startedMillis, steps, failure, Optional.of(next));
+    }
+
+    /** The member after which the rollout waits for an operator now. */
+    public Optional<Long> pausedAfter() {
+        return pause.filter(begun -> begun.continuedBy.isEmpty() && failure.isEmpty()).map(Pause::member);
     }
 }

@@ -5,6 +5,7 @@ import io.tenon.rollout.record.ClusterRecord;
 import io.tenon.rollout.record.MemberReport;
 import io.tenon.rollout.record.PeerView;
 import io.tenon.rollout.record.Rollout;
+import io.tenon.rollout.record.Rollout.Pause;
 import io.tenon.rollout.record.RolloutView;
 import io.tenon.rollout.record.TrialReport;
 import java.time.Instant;
@@ -17,12 +18,18 @@ import java.util.stream.Stream;
  * A rollout as operators and their scripts see it. The names of the components are the fields of its JSON.
  *
  * @param started  in UTC
- * @param state    {@code running}, {@code taking back}, {@code accepted}, {@code undone} or {@code failed}
+ * @param state    {@code running}, {@code paused}, {@code taking back}, {@code accepted}, {@code undone} or {@code failed}
  * @param undoes   the number of the rollout that this one reverses
  * @param trials   the last trial of each member, if it belongs to this rollout
+ * @param pause    empty without {@code --pause}
  */
 public record RolloutRow(long number, String command, String author, String started, String state, Optional<String> failure, Optional<Long> undoes,
-                         long observeMillis, List<EditRow> edits, Optional<String> current, List<String> passed, List<String> skipped, List<TrialRow> trials) {
+                         long observeMillis, List<EditRow> edits, Optional<String> current, List<String> passed, List<String> skipped, List<TrialRow> trials,
+                         Optional<PauseRow> pause) {
+
+    /** @param after the first member that has changed; empty until the pause begins */
+    public record PauseRow(Optional<String> after, Optional<String> continuedBy) {
+    }
 
     /** @param member has this exception; empty for the choice of all members */
     public record EditRow(String subject, Optional<String> member, Optional<String> before, Optional<String> after) {
@@ -40,7 +47,12 @@ public record RolloutRow(long number, String command, String author, String star
         return new RolloutRow(request.number(), request.command(), request.author(), Instant.ofEpochMilli(rollout.startedMillis()).toString(),
                 state(rollout, view.record()), rollout.failure(), Optional.of(request.undoes()).filter(number -> number != 0), rollout.observeMillis(),
                 edits(request), Optional.of(steps.current()).filter(id -> id != 0).map(view::name), steps.passed().stream().map(view::name).toList(),
-                steps.skipped().stream().map(view::name).toList(), trials);
+                steps.skipped().stream().map(view::name).toList(), trials, pause(rollout, view));
+    }
+
+    private static Optional<PauseRow> pause(Rollout rollout, RolloutView view) {
+        return Optional.of(new PauseRow(rollout.pause().map(Pause::member).map(view::name), rollout.pause().flatMap(Pause::continuedBy)))
+                .filter(_ -> rollout.request().pauses());
     }
 
     /** Oldest first, with the running rollout at the end. */
@@ -59,7 +71,7 @@ public record RolloutRow(long number, String command, String author, String star
 
     private static String state(Rollout rollout, ClusterRecord record) {
         if (record.running().filter(running -> running.id().equals(rollout.id())).isPresent()) {
-            return rollout.failure().isPresent() ? "taking back" : "running";
+            return rollout.failure().isPresent() ? "taking back" : rollout.pausedAfter().isPresent() ? "paused" : "running";
         }
         return rollout.failure().isPresent() ? "failed" : isUndone(rollout, record) ? "undone" : "accepted";
     }

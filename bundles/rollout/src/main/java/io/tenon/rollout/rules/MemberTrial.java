@@ -126,7 +126,7 @@ final class MemberTrial {
     }
 
     TrialReport report() {
-        return new TrialReport(rollout, attempt, phase, !hasEnded(), text);
+        return new TrialReport(rollout, attempt, phase, !hasEnded(), !applied.isEmpty(), text);
     }
 
     /** Why the member cannot begin another trial or serve its first client. */

@@ -10,6 +10,7 @@ import io.tenon.rollout.record.MemberReport;
 import io.tenon.rollout.record.PeerView;
 import io.tenon.rollout.record.PeerView.Presence;
 import io.tenon.rollout.record.Rollout;
+import io.tenon.rollout.record.Rollout.Pause;
 import io.tenon.rollout.record.Rollout.Steps;
 import io.tenon.rollout.record.RolloutView;
 import io.tenon.rollout.record.TrialReport;
@@ -30,15 +31,19 @@ import java.util.stream.Stream;
  * state          condition                                          next
  * no rollout     a request's plan can begin                         forward
  * forward        a trial has failed, or an operator cancels         back
- * forward        the member on trial has passed                     it counts as passed
+ * forward        a member cannot keep a pause that is not over      back
+ * forward        the member on trial has passed                     it counts as passed; the first with a change begins the pause
  * forward        the member on trial has restarted, or is silent    back
  * forward        a member has restarted after it had passed         it gets a second trial; after that one, back
  * forward        a member that has passed is silent                 it is skipped, or back if the change is risky
+ * forward        an operator continues                              the pause ends
  * forward        a ready member that the quorum can spare is left   it is on trial; the leader only as the last one
  * forward        members are left, and the wait is over             those that are not ready are skipped; otherwise back
  * forward        no member is left                                  the choices are accepted
  * back           no member is going back                            a member that the quorum can spare goes back, or the rollout ends
  * </pre>
+ *
+ * During a pause, only the member that has begun it counts as left, and the choices are not accepted.
  */
 final class RolloutLeader {
     /** For the member on trial, whose change may have ended or blocked it. */
@@ -76,7 +81,8 @@ final class RolloutLeader {
         if (rollout.failure().isPresent()) {
             return goBack(rollout);
         }
-        return failure(rollout).map(reason -> fail(rollout, reason)).or(() -> judge(rollout)).map(record::with).or(() -> goOn(rollout));
+        return failure(rollout).map(reason -> fail(rollout, reason)).or(() -> judge(rollout)).or(() -> endPause(rollout)).map(record::with)
+                .or(() -> goOn(rollout));
     }
 
     private Stream<ChangeRequest> requests(MemberReport.Intent intent) {
@@ -87,7 +93,8 @@ final class RolloutLeader {
     private Rollout begin(RolloutPlan plan, long wallMillis) {
         List<Long> skipped = plan.leftOut().stream().filter(member -> member.presence() != Presence.FOREIGN).map(PeerView::id).toList();
         ChangeRequest request = plan.request().withEdits(plan.request().edits().stream().map(edit -> withFormerEngine(edit, plan)).toList());
-        return new Rollout(request, plan.impact(), plan.observeMillis(), wallMillis, new Steps(0, 0, List.of(), skipped, List.of()), Optional.empty());
+        return new Rollout(request, plan.impact(), plan.observeMillis(), wallMillis, new Steps(0, 0, List.of(), skipped, List.of()), Optional.empty(),
+                Optional.empty());
     }
 
     /** A member keeps its engine when the choice is removed. So the undo of a first choice has to name the engine that most members had. */
@@ -113,8 +120,24 @@ final class RolloutLeader {
     private Optional<String> failure(Rollout rollout) {
         return view.members().stream().flatMap(member -> trial(member.id(), rollout).filter(trial -> trial.phase() == Phase.FAILED)
                         .map(trial -> member.name() + ": " + trial.text()).stream()).findFirst()
-                .or(() -> requests(MemberReport.Intent.CANCEL).filter(request -> request.id().equals(rollout.id())).findFirst()
-                        .map(request -> "cancelled by " + request.author()));
+                .or(() -> author(MemberReport.Intent.CANCEL, rollout).map(author -> "cancelled by " + author))
+                .or(() -> RolloutPlan.refusalOfPause(rollout.request(), view).filter(_ -> rollout.pause().flatMap(Pause::continuedBy).isEmpty()));
+    }
+
+    private Optional<String> author(MemberReport.Intent intent, Rollout rollout) {
+        return requests(intent).filter(request -> request.id().equals(rollout.id())).findFirst().map(ChangeRequest::author);
+    }
+
+    private Optional<Rollout> endPause(Rollout rollout) {
+        return rollout.pausedAfter()
+                .flatMap(member -> author(MemberReport.Intent.CONTINUE, rollout).map(author -> rollout.with(new Pause(member, Optional.of(author)))));
+    }
+
+    private Rollout pass(Rollout rollout) {
+        long member = rollout.steps().current();
+        Rollout passed = rollout.with(rollout.steps().passing());
+        boolean beginsPause = rollout.request().pauses() && rollout.pause().isEmpty() && trial(member, rollout).orElseThrow().isApplied();
+        return beginsPause ? passed.with(new Pause(member, Optional.empty())) : passed;
     }
 
     private static Rollout fail(Rollout rollout, String reason) {
@@ -134,7 +157,7 @@ final class RolloutLeader {
             } else if (silentMillis.applyAsLong(current) >= ANSWER_TIMEOUT_MILLIS || (phase.isEmpty() && waitedMillis >= WAIT_TIMEOUT_MILLIS)) {
                 return Optional.of(fail(rollout, view.name(current) + " has stopped answering during its trial"));
             }
-            return phase.filter(Phase.PASSED::equals).map(_ -> rollout.with(steps.passing()));
+            return phase.filter(Phase.PASSED::equals).map(_ -> pass(rollout));
         }
         return steps.passed().stream().flatMap(member -> judgePassed(rollout, member).stream()).findFirst();
     }
@@ -159,8 +182,11 @@ final class RolloutLeader {
             return Optional.empty();
         }
         List<PeerView> left = RolloutPlan.concerned(rollout.request(), view).stream()
-                .filter(member -> member.presence() != Presence.FOREIGN && !steps.includes(member.id()) && !steps.skipped().contains(member.id())).toList();
-        if (left.isEmpty()) {
+                .filter(member -> member.presence() != Presence.FOREIGN && !steps.includes(member.id()) && !steps.skipped().contains(member.id()))
+                .filter(member -> rollout.pausedAfter().filter(first -> first != member.id()).isEmpty()).toList();
+        if (left.isEmpty() && rollout.pausedAfter().isPresent()) {
+            return Optional.empty();
+        } else if (left.isEmpty()) {
             // The skipped members will adopt the change without a trial, so another member must have had one.
             return Optional.of(steps.passed().isEmpty() && !steps.skipped().isEmpty() && rollout.impact() != ChangeImpact.NONE
                     ? record.with(fail(rollout, "no member was ready to try the change")) : end(rollout));

@@ -197,8 +197,8 @@ public final class RolloutMachine {
 
     private Optional<MemberTask> nextTask(long nowMillis) {
         List<ChangeRequest> requests = Stream.concat(request.stream(), peerReports().flatMap(report -> report.request().stream()))
-                .filter(asked -> asked.intent() != MemberReport.Intent.CANCEL).map(MemberReport.Request::change)
-                .sorted(Comparator.comparing(ChangeRequest::id)).toList();
+                .filter(asked -> asked.intent() == MemberReport.Intent.PLAN || asked.intent() == MemberReport.Intent.BEGIN)
+                .map(MemberReport.Request::change).sorted(Comparator.comparing(ChangeRequest::id)).toList();
         checks.keySet().retainAll(requests.stream().map(ChangeRequest::id).toList());
         isTaskOfTrial = !isTrialOver();
         if (isTaskOfTrial && trial.orElseThrow().isAboutToTakeRisk() && !isSpare()) {
@@ -235,7 +235,7 @@ public final class RolloutMachine {
 
     public MemberReport report() {
         var status = new MemberReport.Status(member.values(), trial.flatMap(MemberTrial::cleanup).or(member::obstacle), settledNumber, adoption.problems());
-        return new MemberReport(member.term(), record.newest(), record.isCommitted(), status, request, checks, trial.map(MemberTrial::report));
+        return new MemberReport(member.term(), record.newest(), record.isCommitted(), status, request, checks, trial.map(MemberTrial::report), true);
     }
 
     public SavedState saved() {

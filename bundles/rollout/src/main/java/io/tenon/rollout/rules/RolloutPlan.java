@@ -67,8 +67,14 @@ public record RolloutPlan(ChangeRequest request, List<Step> order, List<PeerView
             return List.of("the leader " + leader.get().name() + " " + leader.get().reason()
                     + (leader.get().presence() == Presence.FOREIGN ? "; give leadership to a member with rollouts: etcdctl move-leader" : ""));
         }
-        return fits(request, view.record()) ? List.of()
+        return fits(request, view.record()) ? refusalOfPause(request, view).stream().toList()
                 : List.of("a cluster can have " + ClusterChoices.MAX_ENTRIES + " choices with " + ClusterChoices.MAX_CHARS + " characters in all");
+    }
+
+    /** A member may become the leader also if the change does not concern it. */
+    static Optional<String> refusalOfPause(ChangeRequest request, RolloutView view) {
+        return view.members().stream().filter(member -> request.pauses() && member.presentReport().filter(report -> !report.canPause()).isPresent()).findFirst()
+                .map(member -> member.name() + " runs a release that would ignore --pause; upgrade it first");
     }
 
     /** False if the request would exceed the limits of {@link ClusterChoices}. */

@@ -1,7 +1,7 @@
 // The members against their bundles and settings, and the cluster's rollouts. The page changes nothing.
 import {api, badge, command, format, html, nothing, Page, table} from 'tenon';
 
-const STATES = {'running': 'warning', 'taking back': 'error', 'accepted': 'good', 'failed': 'error'};
+const STATES = {'running': 'warning', 'paused': 'warning', 'taking back': 'error', 'accepted': 'good', 'failed': 'error'};
 const PHASES = {applying: 'warning', observing: 'warning', passed: 'good', failed: 'error', lost: 'error'};
 const PREFIXES = {setting: '--', state: '', jar: 'jar of '};
 const UNITS = ['', 'KiB', 'MiB', 'GiB', 'TiB'];
@@ -84,6 +84,8 @@ function running(rollout, members) {
   };
   return html`<div class="notice ${STATES[rollout.state]}" role="status">
       Rollout ${rollout.number} of ${rollout.author} is ${rollout.state}: <code>${commandOf(rollout)}</code> ${rollout.failure}
+      ${rollout.state === 'paused' ? html`<p>It waits after ${rollout.pause.after} for ${command('tenon shell -c \'rollout continue\'')} or
+        ${command('tenon shell -c \'rollout cancel\'')}</p>` : nothing}
     </div>
     ${table(members.filter(member => member.presence !== 'foreign'), [{title: 'Member', cell: member => member.name}, {title: 'Trial', cell: progress}], '')}`;
 }

@@ -21,6 +21,7 @@ import io.tenon.rollout.record.ChoiceSubject;
 import io.tenon.rollout.record.ClusterRecord;
 import io.tenon.rollout.record.MemberCheck;
 import io.tenon.rollout.record.PeerView.Presence;
+import io.tenon.rollout.record.Rollout;
 import io.tenon.rollout.report.FakeRollouts;
 import io.tenon.rollout.report.RolloutRow;
 import io.tenon.servers.JarSigning;
@@ -126,7 +127,7 @@ class RolloutCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cancel", "wait", "undo", "start api-v3", "set quota-backend-bytes=much", "deploy /no/such.jar", "status --force"})
+    @ValueSource(strings = {"cancel", "continue", "wait", "undo", "start api-v3", "set quota-backend-bytes=much", "deploy /no/such.jar", "status --force"})
     void failureWithoutAPlanIsAnObjectWithTheError(String line) {
         String answer = assertThrows(IllegalStateException.class, () -> run(line + " --json")).getMessage();
         assertEquals(failure(line), JsonParser.parseString(answer).getAsJsonObject().get("error").getAsString());
@@ -308,14 +309,48 @@ class RolloutCommandTest {
 
     @Test
     void runningRolloutIsCancelledAndNotUndone() throws InterruptedException {
-        run("start api-v2");
-        cluster.steps.add(() -> { });
-        cluster.begin(cluster.planned.getLast());
+        beginWithoutEnd("start api-v2");
         assertTrue(failure("undo --yes").endsWith("'rollout cancel' takes it back."));
         assertTrue(run("status").contains("Rollout 1 of unix:alice at m1 is running: rollout start api-v2"));
         assertEquals("Rollout 1 was taken back: cancelled by unix:alice at m1", run("cancel"));
         assertEquals("Rollout 1 was taken back: cancelled by unix:alice at m1", failure("wait"));
         assertTrue(failure("undo").startsWith("the history has no rollout to undo"));
+    }
+
+    @Test
+    void pauseIsShownUntilAnOperatorContinues() throws InterruptedException {
+        String paused = "Rollout 1 is paused. 'rollout continue' goes on with it, and 'rollout cancel' takes it back.";
+        cluster.steps.add(() -> cluster.editRunning(rollout -> rollout.with(rollout.steps().trying(2).passing()).with(new Rollout.Pause(2, Optional.empty()))));
+        assertEquals(paused, run("start api-v2 --pause --yes"));
+        assertTrue(cluster.planned.getLast().pauses());
+        assertEquals(paused, run("wait"));
+        assertTrue(run("status").contains(" is paused: rollout start api-v2\n'rollout continue'"));
+        assertTrue(run("history").contains("\tpaused\t"));
+        assertTrue(failure("stop metrics").contains("'rollout continue'"));
+        cluster.setPresence("m2", Presence.ABSENT, "does not answer");
+        assertEquals(paused + "\n  m2 has restarted, left or stopped answering since its trial", failure("wait"));
+        cluster.setPresence("m2", Presence.FOREIGN, "runs etcd");
+        assertTrue(run("continue").startsWith("Rollout 1 is done."));
+        assertTrue(run("history --json").contains("\"pause\":{\"after\":\"m2\",\"continuedBy\":\"unix:alice at m1\"}"));
+    }
+
+    private void beginWithoutEnd(String line) throws InterruptedException {
+        run(line);
+        cluster.steps.add(() -> { });
+        cluster.begin(cluster.planned.getLast());
+    }
+
+    @Test
+    void continueBeforeThePauseIsRefused() throws InterruptedException {
+        beginWithoutEnd("start api-v2 --pause");
+        assertEquals("rollout 1 is not paused; 'rollout wait' follows it", failure("continue"));
+    }
+
+    @Test
+    void cancelSucceedsAlthoughAMemberIsSilent() throws InterruptedException {
+        beginWithoutEnd("start api-v2");
+        cluster.setPresence("m2", Presence.ABSENT, "does not answer");
+        assertTrue(run("cancel").contains("m2 does not answer; a member goes back by itself"));
     }
 
     @Test

@@ -27,7 +27,7 @@ class RolloutFollowerTest {
 
     private RolloutOutcome follow(Duration timeout, Runnable... steps) throws InterruptedException {
         var request = new ChangeRequest("id", "me", "rollout set", 1, List.of(ClusterChoices.NONE.edit(LEVEL, "", Optional.of("debug"))), Optional.empty(),
-                List.of(), 0);
+                List.of(), 0, false);
         cluster.plan(request);
         cluster.steps.addAll(List.of(steps));
         cluster.begin(request);

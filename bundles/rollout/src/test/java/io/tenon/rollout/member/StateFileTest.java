@@ -40,10 +40,10 @@ class StateFileTest {
                 ClusterChoices.NONE.edit(ChoiceSubject.state("api-v2"), "m3", Optional.of(ChoiceSubject.RUNNING)),
                 ClusterChoices.NONE.edit(ChoiceSubject.jar("lease"), "", Optional.of("0.3.1 sha256:" + "ab".repeat(32))));
         List<ChoiceEdit> second = List.of(new ChoiceEdit(ChoiceSubject.ENGINE, "", Optional.of("mvstore"), Optional.of("rocksdb")));
-        var ended = new Rollout(new ChangeRequest("a", "unix:etcd at m1", "apply", 1, first, Optional.empty(), List.of("m2"), 0), ChangeImpact.CODE, 30_000, 1,
-                new Rollout.Steps(0, 2, List.of(-3L, 1L), List.of(2L), List.of()), Optional.empty());
-        var running = new Rollout(new ChangeRequest("b", "unix:etcd at m1", "storage rocksdb", 2, second, Optional.of(5L), List.of(), 0), ChangeImpact.CODE, 5, 2,
-                new Rollout.Steps(0, 1, List.of(), List.of(), List.of(Long.MIN_VALUE)), Optional.of("m2: a call fails"));
+        var ended = new Rollout(new ChangeRequest("a", "unix:etcd at m1", "apply", 1, first, Optional.empty(), List.of("m2"), 0, false), ChangeImpact.CODE,
+                30_000, 1, new Rollout.Steps(0, 2, List.of(-3L, 1L), List.of(2L), List.of()), Optional.empty(), Optional.empty());
+        var running = new Rollout(new ChangeRequest("b", "unix:etcd at m1", "storage rocksdb", 2, second, Optional.of(5L), List.of(), 0, false),
+                ChangeImpact.CODE, 5, 2, new Rollout.Steps(0, 1, List.of(), List.of(), List.of(Long.MIN_VALUE)), Optional.of("m2: a call fails"), Optional.empty());
         return new SavedState(new ClusterRecord(new ClusterRecord.Version(4, 9), ClusterChoices.NONE.with(first), Optional.of(running), List.of(ended)), true,
                 Optional.of(new SavedState.TrialNote("b", 1, Set.of(ChoiceSubject.ENGINE), "mvstore", ChangeImpact.CODE)), Set.of(prefixes), Map.of(prefixes, text));
     }

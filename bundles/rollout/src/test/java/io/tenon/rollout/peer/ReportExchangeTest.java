@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReportExchangeTest {
     private static final PeerTrust VERIFIED = new PeerTrust(Mode.VERIFIED, true);
     private static final MemberReport REPORT = new MemberReport(3, ClusterRecord.NONE.with(new ClusterRecord.Version(3, 1)), true,
-            new MemberReport.Status(Map.of(ChoiceSubject.ENGINE, "mvstore"), Optional.empty(), 1, Map.of()), Optional.empty(), Map.of(), Optional.empty());
+            new MemberReport.Status(Map.of(ChoiceSubject.ENGINE, "mvstore"), Optional.empty(), 1, Map.of()), Optional.empty(), Map.of(), Optional.empty(), true);
 
     private final List<PeerRequest> sent = new ArrayList<>();
 

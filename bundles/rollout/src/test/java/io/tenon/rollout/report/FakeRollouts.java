@@ -43,7 +43,7 @@ public final class FakeRollouts implements Rollouts {
     }
 
     private static MemberReport report(Status status, Map<String, MemberCheck> checks, Optional<TrialReport> trial) {
-        return new MemberReport(1, ClusterRecord.NONE, true, status, Optional.empty(), checks, trial);
+        return new MemberReport(1, ClusterRecord.NONE, true, status, Optional.empty(), checks, trial, true);
     }
 
     private void edit(String name, UnaryOperator<MemberReport> change) {
@@ -77,7 +77,7 @@ public final class FakeRollouts implements Rollouts {
     }
 
     public void trial(String name, Phase phase, String text) {
-        edit(name, old -> report(old.status(), old.checks(), Optional.of(new TrialReport(planned.getLast().id(), 1, phase, true, text))));
+        edit(name, old -> report(old.status(), old.checks(), Optional.of(new TrialReport(planned.getLast().id(), 1, phase, true, true, text))));
     }
 
     public void editRunning(UnaryOperator<Rollout> change) {
@@ -125,7 +125,8 @@ public final class FakeRollouts implements Rollouts {
     /** Without steps, the rollout succeeds at once. */
     @Override
     public void begin(ChangeRequest request) {
-        record = record.with(new Rollout(request, check.impact(), 10_000, 0, new Rollout.Steps(0, 0, List.of(), List.of(), List.of()), Optional.empty()));
+        record = record.with(new Rollout(request, check.impact(), 10_000, 0, new Rollout.Steps(0, 0, List.of(), List.of(), List.of()), Optional.empty(),
+                Optional.empty()));
         if (steps.isEmpty()) {
             finish();
         }
@@ -134,6 +135,12 @@ public final class FakeRollouts implements Rollouts {
     @Override
     public void cancel(String author) {
         editRunning(rollout -> rollout.failing("cancelled by " + author));
+        finish();
+    }
+
+    @Override
+    public void endPause(ChangeRequest request) {
+        editRunning(rollout -> rollout.with(new Rollout.Pause(rollout.pausedAfter().orElseThrow(), Optional.of(request.author()))));
         finish();
     }
 }

@@ -90,7 +90,7 @@ class MemberDifferencesTest {
     @Test
     void memberOnTrialIsLeftOut() {
         cluster.setValues(LEVEL, "info", "debug", "info");
-        cluster.plan(new ChangeRequest("id", "me", "rollout set", 1, List.of(), Optional.empty(), List.of(), 0));
+        cluster.plan(new ChangeRequest("id", "me", "rollout set", 1, List.of(), Optional.empty(), List.of(), 0, false));
         cluster.trial("m2", Phase.OBSERVING, "");
         assertEquals(List.of(), texts());
     }

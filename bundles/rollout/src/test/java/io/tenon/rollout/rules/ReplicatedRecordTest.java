@@ -30,7 +30,7 @@ class ReplicatedRecordTest {
 
     private static MemberReport report(SavedState state) {
         var status = new MemberReport.Status(Map.of(), Optional.empty(), 1, Map.of());
-        return new MemberReport(TERM, state.record(), state.isCommitted(), status, Optional.empty(), Map.of(), Optional.empty());
+        return new MemberReport(TERM, state.record(), state.isCommitted(), status, Optional.empty(), Map.of(), Optional.empty(), true);
     }
 
     private static MemberReport stored(ClusterRecord content) {

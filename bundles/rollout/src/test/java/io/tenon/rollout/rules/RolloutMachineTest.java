@@ -390,6 +390,77 @@ class RolloutMachineTest {
         assertEquals(List.of("default", "default", "default"), values(PLUGIN));
     }
 
+    private ChangeRequest pauseAfterFirst(ChoiceSubject subject) {
+        cluster.pauses = true;
+        ChangeRequest request = cluster.set(m(1), subject, "new");
+        cluster.runUntil(() -> record(m(3)).running().flatMap(Rollout::pausedAfter).isPresent());
+        return request;
+    }
+
+    @Test
+    void pauseOutlastsItsLeaderAndEndsFromAnyShell() {
+        ChangeRequest request = pauseAfterFirst(PLUGIN);
+        m(1).crash();
+        m(1).start();
+        cluster.elect(m(3));
+        cluster.runFor(3 * RolloutLeader.WAIT_TIMEOUT_MILLIS);
+        assertEquals(List.of("default", "new", "default"), values(PLUGIN));
+        cluster.endPause(m(2));
+        assertEquals(Optional.empty(), end(request).failure());
+        assertEquals(List.of("new", "new", "new"), values(PLUGIN));
+    }
+
+    @Test
+    void memberThatHadTheValueBeginsNoPause() {
+        m(2).kept.put(PLUGIN, "new");
+        pauseAfterFirst(PLUGIN);
+        assertEquals(Optional.of(3L), record(m(3)).running().orElseThrow().pausedAfter());
+    }
+
+    @Test
+    void failureDuringAPauseTakesTheChangeBack() {
+        ChangeRequest request = pauseAfterFirst(PLUGIN);
+        cluster.runFor(60_000);
+        m(2).temporary.put(QUOTA, SimulatedRolloutMember.FAILS);
+        assertEquals(Optional.of("m2: a call fails"), end(request).failure());
+        assertEquals(List.of("default", "default", "default"), values(PLUGIN));
+    }
+
+    @Test
+    void restartDuringAPauseRepeatsOnlyThatTrial() {
+        ChangeRequest request = pauseAfterFirst(QUOTA);
+        m(2).crash();
+        m(2).start();
+        cluster.runFor(60_000);
+        assertEquals(List.of("m2", "m2"), cluster.tried);
+        m(2).crash();
+        m(2).start();
+        assertEquals(Optional.of("m2 has ended twice with the change"), end(request).failure());
+    }
+
+    @Test
+    void lossOfTheChangedMemberDoesNotEndAPause() {
+        pauseAfterFirst(QUOTA);
+        m(2).crash();
+        cluster.runFor(3 * RolloutLeader.WAIT_TIMEOUT_MILLIS);
+        assertEquals(List.of("m2"), cluster.tried);
+        assertEquals(Optional.of(2L), record(m(1)).running().orElseThrow().pausedAfter());
+    }
+
+    @Test
+    void olderReleaseRefusesAPauseAlsoIfItIsSkipped() {
+        m(3).isOldRelease = true;
+        cluster.pauses = true;
+        assertEquals(List.of("m3 runs a release that would ignore --pause; upgrade it first"), refusals(cluster.set(m(1), QUOTA, "new", "m3"), m(1)));
+    }
+
+    @Test
+    void olderReleaseThatAppearsTakesAPausedChangeBack() {
+        ChangeRequest request = pauseAfterFirst(QUOTA);
+        m(3).isOldRelease = true;
+        assertTrue(end(request).failure().orElseThrow().startsWith("m3 runs a release"));
+    }
+
     @Test
     void recordOfARecoveredLogYieldsToLaterLeaders() {
         List.of(2L, 3L, 1L).forEach(id -> cluster.elect(m(id)));

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Generated histories of commands, crashes, partitions, elections and changes of membership. {@link SimulatedRolloutCluster} checks safety in each tick. After
+ * Generated histories of commands, pauses, crashes, partitions, elections and changes of membership. {@link SimulatedRolloutCluster} checks safety in each tick. After
  * the faults have ended, all members must have the accepted choices. {@code -Drollout.seed=N} runs one seed.
  */
 class RolloutSimulationTest {
@@ -44,6 +44,8 @@ class RolloutSimulationTest {
         }
         long accepted = ended.stream().filter(rollout -> rollout.failure().isEmpty()).count();
         assertTrue(only.isPresent() || (accepted > SEEDS / 2 && ended.size() - accepted > SEEDS / 4), accepted + " of " + ended.size() + " were accepted");
+        long continued = ended.stream().filter(rollout -> rollout.pause().flatMap(Rollout.Pause::continuedBy).isPresent()).count();
+        assertTrue(only.isPresent() || continued > SEEDS / 10, continued + " pauses were ended");
     }
 
     private static final class History {
@@ -90,13 +92,20 @@ class RolloutSimulationTest {
             ClusterRecord record = record(shell);
             List<String> without = cluster.members.stream().filter(member -> !cluster.reaches(shell, member) && random.nextBoolean())
                     .map(member -> member.name).toList();
-            if (record.running().isPresent() && random.nextInt(12) == 0) {
+            cluster.pauses = random.nextInt(3) == 0;
+            if (isPaused(shell) && random.nextInt(3) == 0) {
+                cluster.endPause(shell);
+            } else if (record.running().isPresent() && random.nextInt(12) == 0) {
                 shell.machine.orElseThrow().request(Optional.of(new MemberReport.Request(record.running().get().request(), MemberReport.Intent.CANCEL)));
             } else if (!record.history().isEmpty() && record.history().getLast().failure().isEmpty() && random.nextInt(5) == 0) {
                 cluster.request(shell, record.history().getLast().request().edits().stream().map(ChoiceEdit::reversed).toList(), without);
             } else {
                 cluster.request(shell, List.of(edit(record.accepted())), without);
             }
+        }
+
+        private static boolean isPaused(SimulatedRolloutMember shell) {
+            return shell.serves && record(shell).running().flatMap(Rollout::pausedAfter).isPresent();
         }
 
         private ChoiceEdit edit(ClusterChoices accepted) {
@@ -143,12 +152,13 @@ class RolloutSimulationTest {
         private void settle() {
             cluster.isolated.clear();
             cluster.delays = 0;
-            cluster.members.forEach(member -> member.machine.ifPresent(machine -> machine.request(Optional.empty())));
             cluster.runUntil(() -> {
                 // The operator replaces the data of a member that has stopped, and gives leadership to Tenon.
                 cluster.members.stream().filter(member -> !member.isUp && member.stopMessage.isPresent()).forEach(member -> member.hasWrongData = false);
                 cluster.members.forEach(SimulatedRolloutMember::start);
                 cluster.leader().filter(leader -> leader.isForeign).ifPresent(_ -> cluster.elect(any()));
+                cluster.members.forEach(member -> member.machine.ifPresent(machine -> machine.request(Optional.empty())));
+                cluster.members.stream().filter(History::isPaused).forEach(cluster::endPause);
                 return isQuiet();
             });
             ClusterRecord record = record(cluster.leader().orElseThrow());

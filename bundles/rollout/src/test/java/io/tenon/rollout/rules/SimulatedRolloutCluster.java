@@ -41,12 +41,18 @@ final class SimulatedRolloutCluster {
     long nowMillis;
     /** The share of answers and tasks that are a tick late. */
     double delays;
+    /** Whether the next requests have {@code --pause}. */
+    boolean pauses;
 
     private final SplittableRandom random;
     private final Map<ClusterRecord.Version, ClusterRecord> versions = new HashMap<>();
     /** By number, the rollouts whose end a member has known to be committed. */
     private final Map<Long, Rollout> ended = new TreeMap<>();
     private final Map<String, Long> harmed = new HashMap<>();
+    /** The ids of the rollouts that an operator has asked to go on. */
+    private final Set<String> continued = new HashSet<>();
+    /** By rollout, the member after which a committed record has paused it. */
+    private final Map<String, Long> paused = new HashMap<>();
     private long lastId;
     private long requests;
 
@@ -90,13 +96,20 @@ final class SimulatedRolloutCluster {
 
     /** Publishes a request in the shell of a member. */
     ChangeRequest request(SimulatedRolloutMember shell, List<ChoiceEdit> edits, List<String> without) {
-        var request = new ChangeRequest("r" + ++requests, "operator", "change", record(shell).nextNumber(), edits, Optional.of(2_000L), without, 0);
+        var request = new ChangeRequest("r" + ++requests, "operator", "change", record(shell).nextNumber(), edits, Optional.of(2_000L), without, 0, pauses);
         shell.machine.orElseThrow().request(Optional.of(new MemberReport.Request(request, MemberReport.Intent.BEGIN)));
         return request;
     }
 
     ChangeRequest set(SimulatedRolloutMember shell, ChoiceSubject subject, String value, String... without) {
         return request(shell, List.of(record(shell).accepted().edit(subject, ClusterChoices.ALL_MEMBERS, Optional.of(value))), List.of(without));
+    }
+
+    /** Publishes {@code rollout continue}. */
+    void endPause(SimulatedRolloutMember shell) {
+        ChangeRequest request = record(shell).running().orElseThrow().request();
+        continued.add(request.id());
+        shell.machine.orElseThrow().request(Optional.of(new MemberReport.Request(request, MemberReport.Intent.CONTINUE)));
     }
 
     static ClusterRecord record(SimulatedRolloutMember member) {
@@ -174,6 +187,7 @@ final class SimulatedRolloutCluster {
             assertFalse(member.hasWrongData, member.name + " serves wrong data after a start");
         }
         checkRecord(member);
+        checkPause(member);
     }
 
     /** The report is read when the question is sent, and may arrive ticks later. */
@@ -184,6 +198,9 @@ final class SimulatedRolloutCluster {
             presence = Presence.REFUSING;
             // Both the sender and the receiver remove the content.
             report = report.map(MemberReport::statusOnly).map(MemberReport::statusOnly);
+        }
+        if (peer.isOldRelease) {
+            report = report.map(all -> new MemberReport(all.term(), all.record(), all.isCommitted(), all.status(), all.request(), all.checks(), all.trial(), false));
         }
         member.inFlight.putIfAbsent(peer.id, new RolloutMachine.Answer(nowMillis, presence, presence == Presence.PRESENT ? "" : "is " + presence, report));
         if (random.nextDouble() >= delays) {
@@ -213,5 +230,20 @@ final class SimulatedRolloutCluster {
             assertEquals(ended.computeIfAbsent(last.request().number(), _ -> last), last, "a committed end of a rollout was replaced");
         }
         assertTrue(record.accepted().entries().stream().noneMatch(entry -> entry.value().startsWith(SimulatedRolloutMember.BAD)), "a bad value is accepted");
+    }
+
+    /** The first member that passes with a change begins the pause. Until an operator continues, no other member changes. */
+    private void checkPause(SimulatedRolloutMember member) {
+        ClusterRecord record = member.disk.record();
+        record.running().filter(rollout -> member.disk.isCommitted()).ifPresent(rollout -> rollout.pausedAfter()
+                .ifPresent(first -> assertEquals(paused.computeIfAbsent(rollout.id(), _ -> first), first, "a pause has moved to another member")));
+        member.disk.trial().filter(trial -> !trial.applied().isEmpty() && !continued.contains(trial.rollout())).ifPresent(trial -> {
+            assertEquals(paused.getOrDefault(trial.rollout(), member.id), member.id, "a second member has the change during a pause");
+            Optional<Rollout> rollout = record.running().filter(running -> running.id().equals(trial.rollout())).or(() -> record.ended(trial.rollout()));
+            assertTrue(rollout.filter(its -> its.request().pauses() && its.steps().passed().contains(member.id) && its.pause().isEmpty()).isEmpty(),
+                    member.name + " has passed with a change, and no pause has begun");
+        });
+        assertTrue(record.history().stream().noneMatch(rollout -> rollout.failure().isEmpty() && paused.containsKey(rollout.id())
+                && !continued.contains(rollout.id())), "a paused rollout is accepted");
     }
 }

@@ -48,6 +48,8 @@ final class SimulatedRolloutMember {
     final Map<ChoiceSubject, String> temporary = new HashMap<>();
     final Map<Long, RolloutMachine.Answer> inFlight = new HashMap<>();
     boolean refusesPeers;
+    /** Its reports say that it cannot pause. */
+    boolean isOldRelease;
     boolean isUp;
     boolean isCaughtUp;
     boolean serves;

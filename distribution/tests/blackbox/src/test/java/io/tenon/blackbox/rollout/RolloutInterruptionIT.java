@@ -74,10 +74,11 @@ class RolloutInterruptionIT {
 
     @Test
     void rolloutOutlivesItsLeader() {
-        CompletableFuture<CommandResult> command = cluster.begin("m2", "set " + FLAG + "=1002" + SLOWLY);
-        cluster.awaitTried("m1", "1002");
+        String before = cluster.setting("m2", FLAG);
+        assertTrue(cluster.ok("m2", "set " + FLAG + "=1002 --pause" + NOW).contains("is paused. 'rollout continue'"));
         restart("m3");
-        command.join().ok();
+        assertEquals(List.of("1002", before, before), cluster.settings(FLAG));
+        cluster.ok("m3", "continue");
         assertOnAll("1002");
     }
 
