@@ -3,6 +3,7 @@ package io.tenon.shell;
 import io.tenon.api.status.BundleFaults;
 import io.tenon.shell.command.StopConsent;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -16,11 +17,14 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Converter;
@@ -37,6 +41,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link #COMPLETE}: the words that may follow the rest of the line, one per line
  *   <li>{@link #NAME}: the member's name. If {@link #AT_PROMPT} follows, an operator answers the questions of this session
  *   <li>{@link #REPLY}: {@code y} or {@code n} follows. A question is a part of an answer that ends with {@code ?} in the place of the digit
+ *   <li>{@link #INPUT}: the next piece of the client's standard input follows in Base64, and none at its end. It replies to a part that ends with {@code <}
  *   <li>anything else: a command
  * </ul>
  *
@@ -48,6 +53,7 @@ final class ShellSession implements AutoCloseable, StopConsent {
     static final char COMPLETE = '\t';
     static final char NAME = 5;
     static final char REPLY = 6;
+    static final char INPUT = 2;
     static final String AT_PROMPT = "prompt";
     /** Gogo's variable with the failures of the commands before the last pipe. Each job overwrites it. */
     private static final String PIPE_FAILURE = "pipe-exception";
@@ -78,6 +84,7 @@ final class ShellSession implements AutoCloseable, StopConsent {
     private volatile boolean interrupted;
     private volatile boolean leaving;
     private final BlockingQueue<Verdict> replies = new ArrayBlockingQueue<>(1);
+    private final BlockingQueue<String> inputPieces = new ArrayBlockingQueue<>(1);
     private volatile boolean isAtPrompt;
     /** A command of this session has failed. */
     private volatile boolean hasFailed;
@@ -99,9 +106,8 @@ final class ShellSession implements AutoCloseable, StopConsent {
     }
 
     private CommandSession open() {
-        // Commands have no input: the connection carries only requests.
         PrintStream commands = new PrintStream(new WithoutEnd(raw), false, StandardCharsets.UTF_8);
-        CommandSession opened = processor.createSession(InputStream.nullInputStream(), commands, commands);
+        CommandSession opened = processor.createSession(new ClientInput(), commands, commands);
         // The order in which Gogo searches a command without a scope: Tenon's come first, because they take bundles by name.
         opened.put("SCOPE", "tenon:felix:gogo:*");
         opened.put(StopConsent.VARIABLE, this);
@@ -118,11 +124,8 @@ final class ShellSession implements AutoCloseable, StopConsent {
         if (!isAtPrompt) {
             return hasFailed || pipeHasFailed ? Verdict.SCRIPT_HAS_FAILED : Verdict.NOT_ASKED;
         }
-        for (Job job = Job.Utils.current(); job != null; job = job.parent()) {
-            if (job.status() != Job.Status.Foreground) {
-                // The client expects a question only while it waits for an answer.
-                return Verdict.DECLINED;
-            }
+        if (!isInForeground()) {
+            return Verdict.DECLINED;
         }
         // The commands of a pipe run at the same time, and each needs its own reply.
         synchronized (this) {
@@ -136,6 +139,11 @@ final class ShellSession implements AutoCloseable, StopConsent {
             }
             return replies.take();
         }
+    }
+
+    /** The client expects a question only while it waits for an answer. */
+    private static boolean isInForeground() {
+        return Stream.iterate(Job.Utils.current(), Objects::nonNull, Job::parent).allMatch(job -> job.status() == Job.Status.Foreground);
     }
 
     @Override
@@ -174,6 +182,8 @@ final class ShellSession implements AutoCloseable, StopConsent {
                     interrupt();
                 } else if (line.get().startsWith(String.valueOf(REPLY))) {
                     replies.offer(line.get().equals(REPLY + "y") ? Verdict.CONFIRMED : Verdict.DECLINED);
+                } else if (line.get().startsWith(String.valueOf(INPUT))) {
+                    inputPieces.offer(line.get().substring(1));
                 } else {
                     pass(line, answers);
                 }
@@ -309,6 +319,37 @@ final class ShellSession implements AutoCloseable, StopConsent {
     @Override
     public void close() {
         session.close();
+    }
+
+    /** The standard input of commands. The client is asked only when a command reads, and only while it waits for an answer. */
+    private final class ClientInput extends InputStream {
+        private InputStream piece = InputStream.nullInputStream();
+
+        @Override
+        public int read() throws IOException {
+            return current().read();
+        }
+
+        @Override
+        public int read(byte[] bytes, int from, int length) throws IOException {
+            return current().read(bytes, from, length);
+        }
+
+        private InputStream current() throws IOException {
+            synchronized (ShellSession.this) {
+                if (piece.available() == 0 && isInForeground()) {
+                    inputPieces.clear();
+                    raw.write(new byte[] {END, '<', '\n'});
+                    try {
+                        piece = new ByteArrayInputStream(Base64.getDecoder().decode(inputPieces.take()));
+                    } catch (InterruptedException stopped) {
+                        Thread.currentThread().interrupt();
+                        throw new InterruptedIOException(INTERRUPTED);
+                    }
+                }
+                return piece;
+            }
+        }
     }
 
     /** Replaces zero bytes in the output of a command, because a zero byte ends the answer. */

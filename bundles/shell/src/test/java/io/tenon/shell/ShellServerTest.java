@@ -10,6 +10,7 @@ import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
 import io.tenon.shell.ShellServer.PeerCredentials;
 import io.tenon.shell.ShellServer.ShellSocket;
+import io.tenon.shell.client.NodeConnection;
 import io.tenon.shell.command.AddedCommand;
 import io.tenon.shell.command.Command;
 import io.tenon.shell.command.CommandArguments;
@@ -17,6 +18,8 @@ import io.tenon.shell.command.CommandRegistry;
 import io.tenon.spi.call.CallFilter;
 import io.tenon.spi.call.CallPermit;
 import io.tenon.spi.call.FilterChain;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
@@ -96,6 +99,10 @@ class ShellServerTest {
             System.out.println(text);
         }
 
+        public int count() throws IOException {
+            return System.in.readAllBytes().length;
+        }
+
         public void fail() {
             throw new IllegalStateException("does not work");
         }
@@ -115,7 +122,7 @@ class ShellServerTest {
     void open() {
         streams.start();
         processor = new CommandProcessorImpl(streams);
-        for (String function : List.of("greet", "print", "fail", "rest", "zero")) {
+        for (String function : List.of("greet", "print", "count", "fail", "rest", "zero")) {
             processor.addCommand("test", new Commands(), function);
         }
         processor.addCommand("tenon", added, "move");
@@ -181,7 +188,7 @@ class ShellServerTest {
     private static String ask(SocketChannel channel, String command) throws IOException {
         channel.write(ByteBuffer.wrap((command + "\n").getBytes(StandardCharsets.UTF_8)));
         InputStream in = Channels.newInputStream(channel);
-        var answer = new java.io.ByteArrayOutputStream();
+        var answer = new ByteArrayOutputStream();
         for (int next = in.read(); next != '\n' || answer.size() < 2 || answer.toByteArray()[answer.size() - 2] != 0; next = in.read()) {
             if (next < 0) {
                 return answer.toString(StandardCharsets.UTF_8) + "<closed>";
@@ -199,6 +206,17 @@ class ShellServerTest {
             assertEquals("|0", ask(channel, ""));
             ask(channel, "name = kept");
             assertEquals("hello kept\n|0", ask(channel, "greet $name"));
+        }
+    }
+
+    @Test
+    void commandReadsTheInputOfItsClient() throws IOException {
+        try (NodeConnection client = NodeConnection.open(socket, NodeConnection.PATIENCE)) {
+            var printed = new ByteArrayOutputStream();
+            assertTrue(client.run("count", printed));
+            client.offerInput(new ByteArrayInputStream(new byte[200_000]));
+            assertTrue(client.run("greet you", printed) && client.run("count", printed) && client.run("count", printed));
+            assertEquals("0\nhello you\n200000\n0\n", printed.toString(StandardCharsets.UTF_8));
         }
     }
 

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -26,6 +27,9 @@ public final class NodeConnection implements AutoCloseable {
     private static final String COMPLETE = "\t";
     private static final String NAME = "\u0005";
     private static final String REPLY = "\u0006";
+    private static final String INPUT = "\u0002";
+    /** In Base64, a piece fits into the longest request. */
+    private static final int INPUT_PIECE_BYTES = 32 << 10;
     private static final String AT_PROMPT = "prompt";
     private static final int END = 0;
     private static final String CLOSED = "the node closed the connection";
@@ -40,6 +44,7 @@ public final class NodeConnection implements AutoCloseable {
     private final OutputStream out;
     private volatile boolean hasAnswered;
     private BooleanSupplier confirmation = () -> false;
+    private InputStream input = InputStream.nullInputStream();
 
     /** @throws IOException if no node listens on the socket */
     private NodeConnection(Path socket) throws IOException {
@@ -114,6 +119,11 @@ public final class NodeConnection implements AutoCloseable {
         return ask(" " + command.replace('\n', ' '), print);
     }
 
+    /** Gives the commands a standard input, which is read only when one of them asks for it. */
+    public void offerInput(InputStream offered) {
+        input = offered;
+    }
+
     /** Interrupts the running command, which is still answered. */
     void interrupt() throws IOException {
         send(INTERRUPT);
@@ -143,8 +153,9 @@ public final class NodeConnection implements AutoCloseable {
     private boolean ask(String request, OutputStream print) throws IOException {
         send(request);
         int status = receive(print);
-        while (status == '?') {
-            send(REPLY + (confirmation.getAsBoolean() ? "y" : "n"));
+        while (status == '?' || status == '<') {
+            send(status == '?' ? REPLY + (confirmation.getAsBoolean() ? "y" : "n")
+                    : INPUT + Base64.getEncoder().encodeToString(input.readNBytes(INPUT_PIECE_BYTES)));
             status = receive(print);
         }
         return status == '0';

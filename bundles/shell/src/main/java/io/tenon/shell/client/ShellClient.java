@@ -59,6 +59,7 @@ public final class ShellClient {
         }
         try (connection) {
             if (!asked.commands().isEmpty()) {
+                connection.offerInput(System.in);
                 return all(connection, asked.commands().iterator(), asked.afterFailure());
             }
             // Only a terminal needs the editor and its classes.
