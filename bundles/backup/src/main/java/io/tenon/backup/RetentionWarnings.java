@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 final class RetentionWarnings {
     private static final Duration MIN_USUAL_SPAN = Duration.ofHours(1);
     private static final String SNAPSHOT_EVERY = "tenon-snapshot-every";
-    private static final String UNITS = "; m and M mean minutes, so write months in days, such as 90d";
+    private static final String UNITS = "; m means minutes, so write months in days, such as 90d";
     /** The first base of a period is of no use if it is removed before the period ends. */
     private static final List<Retention> RETENTIONS = List.of(new Retention("tenon-backup-keep", MIN_USUAL_SPAN),
             new Retention("tenon-backup-keep-daily", Duration.ofDays(1)), new Retention("tenon-backup-keep-weekly", Duration.ofDays(7)),
@@ -39,10 +39,9 @@ final class RetentionWarnings {
         return warnings;
     }
 
-    /** Other programs take a capital M for months, so it is suspect with any number. */
     private static boolean isSuspect(NodeConfig config, String flag, Duration minUsual) {
         Duration duration = config.duration(flag);
-        return duration.isPositive() && (duration.compareTo(minUsual) < 0 || config.text(flag).matches("[0-9.]+\\s*M"));
+        return duration.isPositive() && duration.compareTo(minUsual) < 0;
     }
 
     private static String reading(NodeConfig config, String flag) {

@@ -40,6 +40,12 @@ class BackupFlagCheckTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"tenon-backup-keep", "tenon-snapshot-every"})
+    void capitalMIsRefusedWithBothOfItsMeanings(String flag) {
+        assertTrue(assertThrows(BadFlagException.class, () -> checked(flag, "1M")).getMessage().endsWith("write 1m for a minute, or 30d for a month"));
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"s3://id:hunter2@bucket/x", "s3://id:hunter2/x@bucket", "s3://b?secret_access_key=hunter2", "s3://b?endpoint=http://me:hunter2@h"})
     void credentialsInTheUrlAreRefusedAndNotShown(String url) {
         assertFalse(assertThrows(BadFlagException.class, () -> checked("tenon-backup-url", url)).getMessage().contains("hunter2"));
@@ -47,9 +53,9 @@ class BackupFlagCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"tenon-backup-keep, 3M, 3 minutes", "tenon-backup-keep, 6m, 6 minutes", "tenon-backup-keep, 120M, 2 hours", "tenon-backup-keep, 7s, 7 seconds",
+    @CsvSource({"tenon-backup-keep, 6m, 6 minutes", "tenon-backup-keep, 7s, 7 seconds",
         "tenon-backup-keep-daily, 7h, 7 hours", "tenon-backup-keep-weekly, 4d, 4 days", "tenon-backup-keep-monthly, 12m, 12 minutes",
-        "tenon-snapshot-every, 1m, 1 minute", "tenon-snapshot-every, 3M, 3 minutes"})
+        "tenon-snapshot-every, 1m, 1 minute"})
     void unlikelyRetentionIsWarnedOf(String flag, String value, String reading) {
         assertEquals(List.of("--" + flag + "=" + value + " is read as " + reading),
                 RetentionWarnings.of(checked(flag, value)).stream().map(warning -> warning.substring(0, warning.indexOf(','))).toList());

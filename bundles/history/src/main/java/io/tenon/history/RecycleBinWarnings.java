@@ -19,7 +19,7 @@ final class RecycleBinWarnings {
         Duration age = config.duration("tenon-recycle-bin-age");
         if (age.isPositive() && age.compareTo(MIN_USUAL_AGE) < 0) {
             warnings.add("--tenon-recycle-bin-age=" + config.text("tenon-recycle-bin-age") + " is read as " + age.toSeconds()
-                    + " seconds, and older values are removed; m and M mean minutes, so write months in days, such as 90d");
+                    + " seconds, and older values are removed; m means minutes, so write months in days, such as 90d");
         }
         long bytes = config.number("tenon-recycle-bin-bytes");
         if (bytes > 0 && bytes < MIN_USUAL_BYTES) {

@@ -16,7 +16,7 @@ class RecycleBinWarningsTest {
 
     @Test
     void unlikelyValueIsWarnedOf() {
-        assertEquals(List.of("--tenon-recycle-bin-age=3M is read as 180 seconds"), readings(Map.of("tenon-recycle-bin-age", "3M")));
+        assertEquals(List.of("--tenon-recycle-bin-age=3m is read as 180 seconds"), readings(Map.of("tenon-recycle-bin-age", "3m")));
         assertEquals(List.of("--tenon-recycle-bin-bytes is read as 500 bytes"), readings(Map.of("tenon-recycle-bin-bytes", "500")));
     }
 

@@ -45,7 +45,7 @@ public final class Times {
      * @return the time, which may be in the future; empty if the text is no time
      */
     public static Optional<Instant> parse(String text, ZonedDateTime now) {
-        if (text.length() > Amounts.MAX_TEXT_LENGTH) {
+        if (text.length() > Amounts.MAX_TEXT_LENGTH || Durations.hasCapitalM(text)) {
             return Optional.empty();
         }
         String words = Amounts.normalize(text);
@@ -68,6 +68,11 @@ public final class Times {
             return Optional.empty();
         }
         return parseAgo(words, now.toInstant());
+    }
+
+    /** The end of a message that refuses this text as a time. */
+    public static String advice(String text) {
+        return "; a time is " + EXAMPLES + Durations.advice(text);
     }
 
     /** Rewrites the time of a file name as RFC 3339, and returns other text as it is. */

@@ -50,7 +50,7 @@ class TimesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "1769828130", "-10m", "+10m", "1d-2d", "2026-02-30", "02-30 01:00", "03-28", "20261331T025530Z", "10:00+25", "now ago",
-        "", "ago", "12", "25:00", "2026-02-30T01:00", "yesterday", "1h30"})
+        "", "ago", "12", "25:00", "2026-02-30T01:00", "yesterday", "1h30", "1M", "2M ago"})
     void otherTextIsNoTime(String text) {
         assertEquals(Optional.empty(), Times.parse(text, NOW));
     }

@@ -7,6 +7,7 @@ import io.tenon.api.call.LoadReports.Query;
 import io.tenon.api.call.LoadReports.Source;
 import io.tenon.api.call.LoadReports.View;
 import io.tenon.api.contract.Contracts;
+import io.tenon.api.text.Durations;
 import io.tenon.commands.Times;
 import io.tenon.spi.console.PageSource;
 import java.io.IOException;
@@ -70,6 +71,6 @@ final class TopPage implements PageSource {
 
     private static Optional<Instant> time(Map<String, String> query, String name, ZonedDateTime now) {
         return Optional.ofNullable(query.get(name)).map(word -> Times.parse(word, now)
-                .orElseThrow(() -> new IllegalArgumentException("the parameter " + name + " takes a time, such as " + Times.EXAMPLES)));
+                .orElseThrow(() -> new IllegalArgumentException("the parameter " + name + " takes a time, such as " + Times.EXAMPLES + Durations.advice(word))));
     }
 }

@@ -114,7 +114,7 @@ public final class RecoveryCommands {
                 return revision.isPresent() ? revision(revision.get()) : new RecoveryPoint.Newest();
             }
             return new RecoveryPoint.Time(Times.parse(time.get(), ZonedDateTime.now(ZoneId.systemDefault()))
-                    .orElseThrow(() -> CommandException.badArguments("--at does not know the time " + time.get() + "; a time is " + Times.EXAMPLES)));
+                    .orElseThrow(() -> CommandException.badArguments("--at does not know the time " + time.get() + Times.advice(time.get()))));
         }
 
         private static OpenBackup.Choice choose(CommandCall call, OpenBackup backup, RecoveryPoint point) throws IOException {

@@ -170,7 +170,8 @@ public final class Exchange implements AutoCloseable {
     public Duration duration(String name, Duration otherwise) {
         String text = text(name);
         return text.isEmpty() ? otherwise : Durations.parse(text.matches("[0-9]+") ? text + "s" : text).filter(duration -> !duration.isNegative())
-                .orElseThrow(() -> ApiException.badRequest("the parameter " + name + " must be a duration such as 30s, not \"" + text + "\""));
+                .orElseThrow(() -> ApiException.badRequest("the parameter " + name + " must be a duration such as 30s, not \"" + text + "\""
+                        + Durations.advice(text)));
     }
 
     /** A parameter that is a time of docs/units.md, or any plain number of milliseconds since 1970. */
@@ -180,7 +181,8 @@ public final class Exchange implements AutoCloseable {
             return Instant.ofEpochMilli(Long.parseLong(text));
         }
         return text.isEmpty() ? otherwise : Times.parse(text, ZonedDateTime.now(ZoneId.systemDefault()))
-                .orElseThrow(() -> ApiException.badRequest("the parameter " + name + " must be a time such as 10m or 02:55, not \"" + text + "\""));
+                .orElseThrow(() -> ApiException.badRequest("the parameter " + name + " must be a time such as 10m or 02:55, not \"" + text + "\""
+                        + Durations.advice(text)));
     }
 
     /**

@@ -137,7 +137,7 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
     Optional<Long> observeMillis() {
         return options.getOrDefault(OBSERVE, List.of()).stream().findFirst().map(word -> Durations.parse(word.matches("[0-9.]+") ? word + "s" : word)
                 .filter(time -> time.compareTo(MIN_OBSERVATION) >= 0 && time.compareTo(MAX_OBSERVATION) <= 0)
-                .orElseThrow(() -> new IllegalArgumentException(OBSERVE + " takes a duration from 1s to 1h, not " + word)).toMillis());
+                .orElseThrow(() -> new IllegalArgumentException(OBSERVE + " takes a duration from 1s to 1h, not " + word + Durations.advice(word))).toMillis());
     }
 
     /** The operands of {@code set} by flag: each is FLAG=VALUE, or the only two are FLAG and VALUE, as for {@code config set}. */

@@ -74,7 +74,7 @@ public final class AllowCommand extends Command {
             return Duration.ZERO;
         }
         Duration duration = Durations.parse(word).filter(time -> !time.isNegative())
-                .orElseThrow(() -> arguments.complaint("deletes for how long? Such as 5m"));
+                .orElseThrow(() -> arguments.complaint("deletes for how long? Such as 5m" + Durations.advice(word)));
         if (duration.compareTo(DeleteLimit.LONGEST) > 0) {
             throw arguments.complaint("deletes can be allowed for at most " + DeleteLimit.LONGEST.toHours() + "h");
         }

@@ -216,7 +216,7 @@ public final class CommandArguments {
     Optional<Duration> duration(String name) {
         return option(name).map(word -> Durations.parse(word).or(() -> Durations.parse(word + "s").filter(_ -> word.matches("\\+?[0-9.]+")))
                 .filter(duration -> duration.toSeconds() >= 1)
-                .orElseThrow(() -> complaint(name + " takes a duration of at least 1s, such as 90s or 2m, not " + word)));
+                .orElseThrow(() -> complaint(name + " takes a duration of at least 1s, such as 90s or 2m, not " + word + Durations.advice(word))));
     }
 
     /**

@@ -86,6 +86,6 @@ public final class RestoreCommand extends Command {
 
     /** A time of day is the last one that is past. */
     static Instant time(CommandArguments arguments, String word, ZonedDateTime now) {
-        return Times.parse(word, now).orElseThrow(() -> arguments.complaint("does not know the time " + word + "; a time is " + Times.EXAMPLES));
+        return Times.parse(word, now).orElseThrow(() -> arguments.complaint("does not know the time " + word + Times.advice(word)));
     }
 }

@@ -10,6 +10,7 @@ import io.tenon.api.call.LoadReports.Query;
 import io.tenon.api.call.LoadReports.Source;
 import io.tenon.api.call.LoadReports.View;
 import io.tenon.api.contract.Contracts;
+import io.tenon.api.text.Durations;
 import io.tenon.commands.Times;
 import io.tenon.shell.text.AmountFormat;
 import io.tenon.shell.text.Cell;
@@ -136,7 +137,7 @@ public final class TopCommand extends Command {
         ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
         Optional<String> phrase = arguments.phraseOption(option, words -> Times.parse(words, now).isPresent(), 0);
         if (phrase.isPresent() && Times.parse(phrase.get(), now).isEmpty()) {
-            throw arguments.complaint(option + " takes a time such as " + Times.EXAMPLES + ", not " + phrase.get());
+            throw arguments.complaint(option + " takes a time such as " + Times.EXAMPLES + ", not " + phrase.get() + Durations.advice(phrase.get()));
         }
         return phrase;
     }

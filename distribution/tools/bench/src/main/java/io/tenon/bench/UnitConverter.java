@@ -22,6 +22,11 @@ abstract sealed class UnitConverter implements ITypeConverter<Integer> {
     /** The nanoseconds or bytes of a text with a unit; empty if it is no such text. */
     abstract OptionalLong parse(String text);
 
+    /** The end of the message that refuses a text. */
+    String advice(String text) {
+        return "";
+    }
+
     @Override
     public final Integer convert(String text) {
         if (text.matches("[-+]?[0-9]+")) {
@@ -29,35 +34,37 @@ abstract sealed class UnitConverter implements ITypeConverter<Integer> {
         }
         OptionalLong amount = parse(text);
         if (amount.isEmpty() || amount.getAsLong() % baseUnits != 0 || Math.abs(amount.getAsLong() / baseUnits) > Integer.MAX_VALUE) {
-            throw new TypeConversionException("'" + text + "' is not a whole number of " + unit + " up to " + Integer.MAX_VALUE);
+            throw new TypeConversionException("'" + text + "' is not a whole number of " + unit + " up to " + Integer.MAX_VALUE + advice(text));
         }
         return (int) (amount.getAsLong() / baseUnits);
     }
 
-    private static OptionalLong nanosOf(String text) {
-        Optional<Duration> duration = Durations.parse(text);
-        return duration.isPresent() ? OptionalLong.of(duration.get().toNanos()) : OptionalLong.empty();
+    private abstract static sealed class OfTime extends UnitConverter {
+        OfTime(String unit, Duration length) {
+            super(unit, length.toNanos());
+        }
+
+        @Override
+        final OptionalLong parse(String text) {
+            Optional<Duration> duration = Durations.parse(text);
+            return duration.isPresent() ? OptionalLong.of(duration.get().toNanos()) : OptionalLong.empty();
+        }
+
+        @Override
+        final String advice(String text) {
+            return Durations.advice(text);
+        }
     }
 
-    static final class Seconds extends UnitConverter {
+    static final class Seconds extends OfTime {
         Seconds() {
-            super("seconds", Duration.ofSeconds(1).toNanos());
-        }
-
-        @Override
-        OptionalLong parse(String text) {
-            return nanosOf(text);
+            super("seconds", Duration.ofSeconds(1));
         }
     }
 
-    static final class Millis extends UnitConverter {
+    static final class Millis extends OfTime {
         Millis() {
-            super("milliseconds", Duration.ofMillis(1).toNanos());
-        }
-
-        @Override
-        OptionalLong parse(String text) {
-            return nanosOf(text);
+            super("milliseconds", Duration.ofMillis(1));
         }
     }
 

@@ -44,7 +44,7 @@ public record Flag(String name, FlagKind kind, String defaultValue, String help,
         if (group != Group.TENON) {
             return GoDuration.parse(value);
         }
-        return Durations.parse(value).orElseThrow(() -> new FlagKind.Malformed("a duration has a unit, such as " + Durations.EXAMPLES));
+        return Durations.parse(value).orElseThrow(() -> new FlagKind.Malformed("a duration has a unit, such as " + Durations.EXAMPLES + Durations.advice(value)));
     }
 
     /** What to use instead of a refused value; empty if there is no alternative. */

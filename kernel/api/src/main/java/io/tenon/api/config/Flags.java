@@ -97,7 +97,7 @@ public final class Flags {
      * @throws BadFlagException the text is no duration
      */
     public static Duration duration(String text) {
-        return Durations.parse(text).orElseThrow(() -> BadFlagException.refused("\"" + text + "\" is no duration"));
+        return Durations.parse(text).orElseThrow(() -> BadFlagException.refused("\"" + text + "\" is no duration" + Durations.advice(text)));
     }
 
     /**

@@ -83,7 +83,7 @@ public record DeploySettings(Set<String> owners, boolean watches, Duration poll,
         }
 
         private IOException invalid(String expected) {
-            return new IOException(label + " is " + expected + ", not " + value);
+            return new IOException(label + " is " + expected + ", not " + value + Durations.advice(value));
         }
     }
 

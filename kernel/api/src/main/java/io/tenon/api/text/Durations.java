@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 
 /**
  * Reads the durations of Tenon's own flags and commands: {@code 500ms}, {@code 1h30m}, {@code 1.5h}, {@code 2w}, {@code 10 minutes},
- * {@code 1,250 ms}, {@code PT5S} or {@code 0}, in any case. The grammar includes that of Go. See docs/units.md and ADR 62. Any thread may call it.
+ * {@code 1,250 ms}, {@code PT5S} or {@code 0}, in any case. Only the unit {@code M} is refused, because other programs read it as months. The grammar
+ * includes that of Go. See docs/units.md and ADR 62. Any thread may call it.
  */
 public final class Durations {
     /** Examples for messages and help texts. */
@@ -20,6 +21,8 @@ public final class Durations {
     private static final long DAY_NANOS = 86_400 * SECOND_NANOS;
     private static final Pattern PART = Pattern.compile("(" + Amounts.NUMBER + ")([a-zµμ]+)");
     private static final Pattern SPLIT_NUMBER = Pattern.compile("[0-9.,] [0-9.,]");
+    /** ISO 8601 begins with a P, and its T tells minutes from months. */
+    private static final Pattern CAPITAL_M = Pattern.compile("[^Pp]*[0-9.]\\s*M(?!\\p{L})");
 
     private Durations() {
     }
@@ -30,7 +33,7 @@ public final class Durations {
      * @return a duration from minus {@link #MAX} to {@link #MAX}, so the caller has to decide about negative ones; empty if the text is no duration
      */
     public static Optional<Duration> parse(String text) {
-        if (text.length() > Amounts.MAX_TEXT_LENGTH) {
+        if (text.length() > Amounts.MAX_TEXT_LENGTH || hasCapitalM(text)) {
             return Optional.empty();
         }
         String words = Amounts.normalize(text);
@@ -39,6 +42,16 @@ public final class Durations {
             return parseIso(words);
         }
         return SPLIT_NUMBER.matcher(words).find() ? Optional.empty() : parseSigned(compact);
+    }
+
+    /** True if the text has the unit {@code M}, so that it is no duration. */
+    public static boolean hasCapitalM(String text) {
+        return text.length() <= Amounts.MAX_TEXT_LENGTH && CAPITAL_M.matcher(text).lookingAt();
+    }
+
+    /** The end of a message that refuses this text: what to write instead of a capital {@code M}, or else nothing. */
+    public static String advice(String text) {
+        return hasCapitalM(text) ? "; a capital M is ambiguous, so write 1m for a minute, or 30d for a month" : "";
     }
 
     /** Reads ISO 8601, which is how a {@link Duration} appears in a log line. */

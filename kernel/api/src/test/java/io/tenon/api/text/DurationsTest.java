@@ -21,7 +21,7 @@ class DurationsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"7D, P7D", "2 weeks 1 day, P15D", "1w1d12h, PT204H", "' 12H ', PT12H", "5min, PT5M",
+    @CsvSource({"7D, P7D", "2 weeks 1 day, P15D", "1w1d12h, PT204H", "' 12H ', PT12H", "5min, PT5M", "5 MIN, PT5M", "5Ms, PT0.005S",
         "2 d 1 h 3 min 4 s, P2DT1H3M4S", "999999s, PT999999S"})
     void caseAndSpacesBetweenPartsAreIgnored(String text, Duration expected) {
         assertEquals(Optional.of(expected), Durations.parse(text));
@@ -54,6 +54,13 @@ class DurationsTest {
         "5m ago", "1d-2h", "1d+2h", "1d0", "1 0d", "1d 1 0h"})
     void otherTextIsNoDuration(String text) {
         assertEquals(Optional.empty(), Durations.parse(text));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1M", "12 M", "1.5M", "1H30M", "1M2d", "-3M"})
+    void capitalMIsRefusedWithAdvice(String text) {
+        assertEquals(Optional.empty(), Durations.parse(text));
+        assertEquals("; a capital M is ambiguous, so write 1m for a minute, or 30d for a month", Durations.advice(text));
     }
 
     @Test

@@ -203,7 +203,7 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
         Instant at = Times.parse(time.get(), now)
-                .orElseThrow(() -> CommandException.badArguments("--at does not know the time " + time.get() + "; a time is " + Times.EXAMPLES));
+                .orElseThrow(() -> CommandException.badArguments("--at does not know the time " + time.get() + Times.advice(time.get())));
         // A wrong time zone would otherwise recover the accident, too.
         if (at.isAfter(now.toInstant())) {
             throw CommandException.badArguments("--at " + Report.time(at) + " is in the future; it is now " + Report.time(now.toInstant()));
