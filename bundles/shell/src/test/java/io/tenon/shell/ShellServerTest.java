@@ -401,7 +401,7 @@ class ShellServerTest {
     void completionListsPossibleWords() throws IOException {
         try (SocketChannel channel = connect()) {
             assertEquals("greet\n|0", ask(channel, "\tgre"));
-            assertEquals("test:greet\ntest:rest\ntest:zero\n|0", ask(channel, "\ttest:").replace("test:fail\n", "").replace("test:print\n", ""));
+            assertEquals("test:count\ntest:greet\ntest:rest\ntest:zero\n|0", ask(channel, "\ttest:").replace("test:fail\n", "").replace("test:print\n", ""));
             assertEquals("me\nyou\nyour-neighbour\n|0", ask(channel, "\tgreet "));
             assertEquals("you\nyour-neighbour\n|0", ask(channel, "\ttest:zero | greet yo"));
             assertEquals("|0", ask(channel, "\tprint "));
