@@ -90,7 +90,7 @@ final class ShellRequests implements Rollouts {
                 .filter(rollout -> rollout.id().equals(running.id()) && rollout.failure().isPresent()).or(() -> view.record().ended(running.id())))
                 .orElseThrow(() -> new IllegalStateException("no leader has confirmed that; a member that hears no leader goes back by itself"));
         if (after.failure().isEmpty()) {
-            throw new IllegalStateException("the cluster has already accepted the change; \"rollout undo\" takes it back");
+            throw new IllegalStateException("the cluster has already accepted the change; \"rollout undo " + running.request().number() + "\" takes it back");
         }
     }
 

@@ -23,7 +23,6 @@ import io.tenon.rollout.record.JarValue;
 import io.tenon.rollout.record.PeerView;
 import io.tenon.rollout.record.Rollout;
 import io.tenon.rollout.record.RolloutView;
-import io.tenon.rollout.report.RolloutRow;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -311,15 +310,17 @@ final class ChangeBuilder {
     }
 
     private String undo() {
-        Rollout last = view.record().history().reversed().stream()
-                .filter(rollout -> rollout.failure().isEmpty() && rollout.request().undoes() == 0 && !RolloutRow.isUndone(rollout, view.record())).findFirst()
-                .orElseThrow(() -> new IllegalStateException("the history has no rollout to undo; 'rollout reset' removes a choice"));
-        undoes = last.request().number();
-        if (last.request().edits().isEmpty()) {
-            throw new IllegalStateException("the history no longer has the changes of rollout " + undoes + "; 'rollout reset' removes a choice");
+        Rollout target = UndoTarget.find(view.record(), arguments.number());
+        undoes = target.request().number();
+        List<ChoiceEdit> changes = UndoTarget.changes(target);
+        changes.forEach(edit -> choose(edit.subject(), edit.member(), edit.before()));
+        if (changes.isEmpty()) {
+            // The history still has to mark it as undone. A later rollout may have changed its subjects.
+            target.request().edits().forEach(edit -> choose(edit.subject(), edit.member(), accepted.find(edit.subject(), edit.member())));
         }
-        last.request().edits().forEach(edit -> choose(edit.subject(), edit.member(), edit.before()));
-        notes.add("This reverses rollout " + undoes + " of " + last.request().author() + ": " + last.request().command());
+        notes.add("This reverses rollout " + undoes + " of " + target.request().author() + ": " + target.request().command());
+        view.record().history().stream().skip(view.record().history().size() - 1L).filter(last -> last.failure().isPresent() && arguments.number().isEmpty())
+                .forEach(last -> notes.add("It does not reverse rollout " + last.request().number() + ", which has failed and is already taken back."));
         return "(of " + undoes + ")";
     }
 

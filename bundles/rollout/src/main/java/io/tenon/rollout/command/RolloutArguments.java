@@ -73,8 +73,8 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
         form.options().forEach(name -> spec.addOption(OptionSpec.builder(name).arity(WITH_VALUE.contains(name) ? "1" : "0")
                 .type(name.equals(WITHOUT) ? String[].class : WITH_VALUE.contains(name) ? String.class : boolean.class).build()));
         switch (form) {
-            case STATUS, HISTORY, EXPORT, WAIT, CONTINUE, CANCEL, UNDO -> { }
-            case STORAGE, APPLY -> spec.addPositional(PositionalParamSpec.builder().index("0").type(String.class).build());
+            case STATUS, HISTORY, EXPORT, WAIT, CONTINUE, CANCEL -> { }
+            case STORAGE, APPLY, UNDO -> spec.addPositional(PositionalParamSpec.builder().index("0").type(String.class).build());
             case SET, START, STOP, DEPLOY, RESET -> spec.addPositional(PositionalParamSpec.builder().index("0..*").type(String[].class).build());
         }
         // A flag may be named with its hyphens, and its value may begin with "@". No word ends the options, so "--yes" and "--member" are never operands.
@@ -84,7 +84,7 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
             ParseResult parsed = new CommandLine(spec).parseArgs(rest.toArray(String[]::new));
             if (!parsed.unmatched().isEmpty()) {
                 throw unknown(parsed.unmatched().getFirst());
-            } else if (parsed.matchedPositionals().isEmpty() && !spec.positionalParameters().isEmpty()) {
+            } else if (parsed.matchedPositionals().isEmpty() && !spec.positionalParameters().isEmpty() && form != Form.UNDO) {
                 throw new IllegalArgumentException(form.word() + " what?");
             }
             Map<String, List<String>> options = new TreeMap<>();
@@ -127,6 +127,14 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
     /** The member that gets an exception, or {@link ClusterChoices#ALL_MEMBERS}. */
     String member() {
         return options.getOrDefault(MEMBER, List.of(ClusterChoices.ALL_MEMBERS)).getFirst();
+    }
+
+    /** The rollout that {@code undo} names. */
+    Optional<Long> number() {
+        if (!operands.stream().allMatch(word -> word.matches("\\d{1,18}"))) {
+            throw new IllegalArgumentException("undo takes the number of a rollout, as 'rollout history' lists it");
+        }
+        return operands.stream().findFirst().map(Long::valueOf);
     }
 
     List<String> without() {

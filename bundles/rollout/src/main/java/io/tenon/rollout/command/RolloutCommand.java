@@ -57,7 +57,8 @@ import org.osgi.service.component.annotations.Reference;
     "tenon.command.usage=rollout deploy FILE...       signed jars, or the archive of a patch release; paths as the server sees them",
     "tenon.command.usage=rollout reset NAME...        removes the choices for flags, bundles, storage or release",
     "tenon.command.usage=rollout export               prints the choices as YAML; rollout apply FILE makes them equal to such a file",
-    "tenon.command.usage=rollout history              the last rollouts; rollout undo reverses the newest accepted one",
+    "tenon.command.usage=rollout history              the last rollouts, with their numbers",
+    "tenon.command.usage=rollout undo [NUMBER]        reverses that rollout, or else the newest accepted one that is not undone",
     "tenon.command.usage=rollout wait                 follows the running rollout; rollout cancel takes it back",
     "tenon.command.usage=A change shows its plan, and runs with --yes. It succeeds only if every member of Tenon has it.",
     "tenon.command.usage=--member NAME declares an exception for one member, and --without NAME skips a member.",
@@ -200,7 +201,7 @@ public final class RolloutCommand {
     /** A member that is silent goes back by itself, so only one that answers and still has the change makes the command fail. */
     private String cancel(RolloutArguments arguments, RolloutView view, Operator operator) throws InterruptedException {
         Rollout running = view.record().running()
-                .orElseThrow(() -> new IllegalStateException("no rollout is running; 'rollout undo' reverses the last one"));
+                .orElseThrow(() -> new IllegalStateException("no rollout is running; 'rollout undo NUMBER' reverses an accepted one"));
         rollouts.cancel(operator.author);
         return answer(follow(running.request(), operator), result -> result.outcome().equals(RolloutOutcome.TAKEN_BACK)
                 && rollouts.view().members().stream().flatMap(member -> RolloutRow.trial(member, running).stream()).noneMatch(TrialReport::isInUse), arguments);

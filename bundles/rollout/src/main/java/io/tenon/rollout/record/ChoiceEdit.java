@@ -19,6 +19,11 @@ public record ChoiceEdit(ChoiceSubject subject, String member, Optional<String> 
         after.ifPresent(value -> ClusterChoices.requireValid(subject, value));
     }
 
+    /** False if the edit only has the members apply a choice again. */
+    public boolean changesChoice() {
+        return !before.equals(after);
+    }
+
     /** The edit that takes this one back. */
     public ChoiceEdit reversed() {
         return new ChoiceEdit(subject, member, after, before);

@@ -259,7 +259,9 @@ class RolloutCommandTest {
             start api-v2 --force            | does not know --force
             start                           | start what?
             undo --member m1                | does not know --member
-            undo 3                          | does not know 3
+            undo 3                          | the history has no rollout 3
+            undo last                       | undo takes the number of a rollout
+            undo 3 4                        | does not know 4
             reset --all                     | does not know --all
             undo                            | the history has no rollout to undo
             set log-level                   | set takes words of the form FLAG=VALUE
@@ -305,6 +307,30 @@ class RolloutCommandTest {
         run("undo --yes");
         assertEquals(List.of(), choices());
         assertEquals(List.of("undone", "undone", "accepted", "accepted"), RolloutRow.history(cluster.view()).stream().map(RolloutRow::state).toList());
+    }
+
+    @Test
+    void numberedUndoLeavesLaterRolloutsAlone() throws IOException, InterruptedException {
+        run("set log-level=warn --yes");
+        run(apply("settings: {log-level: warn, max-txn-ops: 5}"));
+        run("set log-level=debug --yes");
+        assertTrue(failure("undo 1").startsWith("rollout 3 has changed --log-level after rollout 1"));
+        run("undo 2 --yes");
+        assertEquals(List.of("setting/log-level=debug"), choices());
+        assertEquals("rollout 2 is already undone", failure("undo 2"));
+        assertTrue(failure("undo 4").startsWith("rollout 4 is the undo of rollout 2"));
+        run("undo 3 --yes");
+        run("undo 1 --yes");
+        assertEquals(List.of(), choices());
+    }
+
+    @Test
+    void undoTellsAFailedRolloutFromTheOneBefore() throws InterruptedException {
+        run("set log-level=warn --yes");
+        beginWithoutEnd("start api-v2");
+        run("cancel");
+        assertTrue(failure("undo 2").startsWith("rollout 2 has failed, and has left nothing to undo: cancelled by"));
+        assertTrue(run("undo").contains("This reverses rollout 1 of unix:alice at m1: rollout set log-level=warn\nIt does not reverse rollout 2,"));
     }
 
     @Test
