@@ -126,7 +126,7 @@ public final class RolloutComponent implements RolloutAgent.Host, StartCheck, Pe
         Supplier<Optional<String>> release = () -> values.patchRelease(agent.state().adopted());
         services = List.of(bundles.registerService(new String[] {StartCheck.class.getName(), PeerEndpoint.class.getName()}, this, new Hashtable<>()),
                 bundles.registerService(SignedJars.class, jars, new Hashtable<>()),
-                bundles.registerService(Rollouts.class, new ShellRequests(agent, access.trust()), new Hashtable<>()),
+                bundles.registerService(Rollouts.class, new ShellRequests(agent, access.trust(), board), new Hashtable<>()),
                 bundles.registerService(Supplier.class, release, new Hashtable<>(Map.of("tenon.patch.release", true))));
         agent.start();
         if (hadState) {

@@ -1,8 +1,10 @@
 package io.tenon.rollout;
 
+import io.tenon.api.status.Problem;
 import io.tenon.rollout.record.ChangeRequest;
 import io.tenon.rollout.record.RolloutView;
 import io.tenon.rollout.rules.RolloutPlan;
+import java.util.List;
 
 /**
  * The rollouts of a member, for its command, its page of the console and its metrics. A service within this bundle. Thread-safe.
@@ -13,6 +15,9 @@ public interface Rollouts {
 
     /** The last known state. Never blocks. It has no members until this member knows its cluster. */
     RolloutView view();
+
+    /** The problems of this member, which include the cluster's alarms. */
+    List<Problem> problems();
 
     /** Asks all members, and blocks until each has answered or has had a few seconds. */
     RolloutView refresh() throws InterruptedException;

@@ -1,5 +1,7 @@
 package io.tenon.rollout;
 
+import io.tenon.api.status.Problem;
+import io.tenon.api.status.StatusBoard;
 import io.tenon.rollout.peer.PeerTrust;
 import io.tenon.rollout.record.ChangeRequest;
 import io.tenon.rollout.record.ClusterRecord;
@@ -10,6 +12,7 @@ import io.tenon.rollout.record.Rollout;
 import io.tenon.rollout.record.RolloutView;
 import io.tenon.rollout.rules.RolloutMachine;
 import io.tenon.rollout.rules.RolloutPlan;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -26,10 +29,12 @@ final class ShellRequests implements Rollouts {
     private static final long CONFIRM_TIMEOUT_MILLIS = 30_000;
 
     private final RolloutAgent agent;
+    private final StatusBoard board;
     private final boolean isOff;
     private final Semaphore turn = new Semaphore(1, true);
 
-    ShellRequests(RolloutAgent agent, PeerTrust trust) {
+    ShellRequests(RolloutAgent agent, PeerTrust trust, StatusBoard board) {
+        this.board = board;
         this.agent = agent;
         isOff = trust.mode() == PeerTrust.Mode.OFF;
     }
@@ -37,6 +42,11 @@ final class ShellRequests implements Rollouts {
     @Override
     public RolloutView view() {
         return agent.state().view();
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return board.problems();
     }
 
     @Override

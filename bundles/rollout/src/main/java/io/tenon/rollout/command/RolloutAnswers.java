@@ -1,6 +1,9 @@
 package io.tenon.rollout.command;
 
+import io.tenon.api.config.BundleFlags;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.rollout.record.ChangeImpact;
+import io.tenon.rollout.record.ChangeRequest;
 import io.tenon.rollout.record.ChoiceEdit;
 import io.tenon.rollout.record.ChoiceSubject;
 import io.tenon.rollout.record.ClusterChoices;
@@ -20,12 +23,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The answers of {@code rollout} that show the cluster or a plan. The shell aligns lines with tabs as a table. */
 final class RolloutAnswers {
+    static final String WARNING = "Warning: ";
     static final String AFTER_PAUSE = "'rollout continue' goes on with it, and 'rollout cancel' takes it back.";
     private static final String NONE = "-";
     private static final int MAX_CELL_CHARS = 32;
@@ -125,13 +130,18 @@ final class RolloutAnswers {
     /** @param notes of the command itself */
     static RolloutAnswer plan(RolloutPlan plan, RolloutView view, List<String> notes) {
         PlanRow json = planRow(plan, view, notes);
-        List<String> lines = new ArrayList<>(List.of(row("Plan of rollout " + json.number() + ": " + json.command()), "", row("CHOICE", "FOR", "NOW", "THEN")));
-        for (ChoiceEdit edit : plan.request().edits()) {
+        List<String> lines = new ArrayList<>(List.of(row("Plan of rollout " + json.number() + ": " + json.command())));
+        List<ChoiceEdit> changes = plan.request().edits().stream().filter(ChoiceEdit::changesChoice).toList();
+        if (!changes.isEmpty()) {
+            lines.addAll(List.of("", row("CHOICE", "FOR", "NOW", "THEN")));
+        }
+        for (ChoiceEdit edit : changes) {
             lines.add(row(edit.subject().toString(), scope(edit.member()), edit.before().map(value -> shown(edit.subject(), value)).orElse("no choice"),
                     edit.after().map(value -> shown(edit.subject(), value)).orElse("no choice")));
         }
+        boolean hasSteps = json.order().stream().anyMatch(step -> !step.steps().isEmpty());
         // A member that refuses has no steps, which must not read as "nothing to do".
-        List<StepRow> order = json.order().stream().filter(step -> plan.canBegin() || !step.steps().isEmpty()).toList();
+        List<StepRow> order = json.order().stream().filter(step -> (plan.canBegin() && hasSteps) || !step.steps().isEmpty()).toList();
         if (!order.isEmpty()) {
             lines.addAll(List.of("", row("MEMBER", "ROLE", "STEPS")));
         }
@@ -140,7 +150,10 @@ final class RolloutAnswers {
             step.steps().stream().skip(1).forEach(further -> lines.add(row("", "", further)));
         }
         lines.add("");
-        if (plan.canBegin() && json.observeMillis() > 0 && !json.order().isEmpty()) {
+        if (plan.canBegin() && !hasSteps) {
+            lines.add(changes.isEmpty() ? "This changes no choice, and nothing on the members that take part."
+                    : "This records the choices, and changes nothing on the members that take part.");
+        } else if (plan.canBegin() && json.observeMillis() > 0) {
             lines.add("The members change in this order. Each is observed for " + json.observeMillis() / 1000
                     + " s, and a failure takes the change back on all.");
         }
@@ -159,8 +172,12 @@ final class RolloutAnswers {
         plan.awaited().forEach(member -> refusals.add(member.name() + " has not checked the change in time; repeat the command"));
         List<String> notes = new ArrayList<>(commandNotes);
         if (plan.impact().isRisky() && Quorums.needsEveryVoter(view.members())) {
-            notes.add("Warning: the quorum needs every voter. While a member fails its trial, the cluster does not serve.");
+            notes.add(WARNING + "the quorum needs every voter. While a member fails its trial, the cluster does not serve.");
         }
+        if (plan.request().edits().stream().anyMatch(edit -> edit.subject().equals(ChoiceSubject.ENGINE) && edit.after().equals(Optional.of("memory")))) {
+            notes.add(WARNING + "the engine memory is meant for tests. It keeps all values in the heap, so the cluster raises NOSPACE when the heap is full.");
+        }
+        unprotected(plan.request(), plan.leftOut()).ifPresent(warning -> notes.add(WARNING + warning));
         Map<String, String> leftOut = new TreeMap<>();
         plan.leftOut().forEach(member -> leftOut.put(member.name(),
                 member.presence() == Presence.FOREIGN ? member.reason() : "is named by " + RolloutArguments.WITHOUT + ", and adopts the result when it can"));
@@ -168,5 +185,22 @@ final class RolloutAnswers {
                 .map(step -> new StepRow(step.member().name(), ClusterOverview.role(step.member(), view), step.check().steps())).toList();
         return new PlanRow(plan.request().number(), plan.request().command(), plan.canBegin(), refusals, RolloutRow.edits(plan.request()),
                 plan.impact().name().toLowerCase(Locale.ROOT), plan.observeMillis(), plan.request().pauses(), order, leftOut, notes);
+    }
+
+    /** The warning that clients can avoid a protection through those of these members that get no choices. */
+    static Optional<String> unprotected(ChangeRequest request, List<PeerView> members) {
+        String names = members.stream().filter(member -> member.presence() == Presence.FOREIGN).map(PeerView::name).collect(Collectors.joining(" or "));
+        return Optional.of("a protection that this rollout sets is not enforced for calls through " + names + ".")
+                .filter(_ -> !names.isEmpty() && request.edits().stream().anyMatch(RolloutAnswers::mayProtect));
+    }
+
+    /** Any bundle may check calls. */
+    private static boolean mayProtect(ChoiceEdit edit) {
+        return edit.after().filter(value -> switch (edit.subject().kind()) {
+            case SETTING -> DeclaredFlags.has(edit.subject().name(), BundleFlags.Trait.PROTECTS);
+            case STATE -> value.equals(ChoiceSubject.RUNNING);
+            case JAR -> true;
+            case ENGINE, RELEASE -> false;
+        }).isPresent();
     }
 }

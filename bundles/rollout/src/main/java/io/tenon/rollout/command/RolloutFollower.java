@@ -45,8 +45,10 @@ final class RolloutFollower {
      *
      * @param outcome  {@code done}, {@code incomplete} if a member lacks the accepted change, {@code paused}, {@code taken back}, or {@code unknown}
      * @param problems one sentence for each member that lacks the result, or for the reason why the outcome is unknown
+     * @param warnings the limits of the result, and the problems that this member has afterwards. They do not make the command fail
      */
-    record RolloutOutcome(long number, String outcome, Optional<String> failure, List<String> problems, List<String> leftAlone, List<TrialRow> trials) {
+    record RolloutOutcome(long number, String outcome, Optional<String> failure, List<String> problems, List<String> leftAlone, List<TrialRow> trials,
+                          List<String> warnings) {
         static final String DONE = "done";
         static final String INCOMPLETE = "incomplete";
         static final String PAUSED = "paused";
@@ -69,6 +71,7 @@ final class RolloutFollower {
             });
             problems.forEach(problem -> lines.add("  " + problem));
             leftAlone.forEach(member -> lines.add("Left alone: " + member));
+            warnings.forEach(warning -> lines.add(RolloutAnswers.WARNING + warning));
             return lines.stream().map(RolloutAnswers::row).collect(Collectors.joining("\n"));
         }
     }
@@ -122,11 +125,13 @@ final class RolloutFollower {
             progress.accept(RolloutAnswers.row(view.name(first) + " has the change, and is observed during the pause."));
         }
         List<String> problems = hasChange ? List.of() : List.of(view.name(first) + " has restarted, left or stopped answering since its trial");
-        return new RolloutOutcome(rollout.request().number(), RolloutOutcome.PAUSED, Optional.empty(), problems, List.of(), List.copyOf(trials.values()));
+        return new RolloutOutcome(rollout.request().number(), RolloutOutcome.PAUSED, Optional.empty(), problems, List.of(), List.copyOf(trials.values()),
+                remainingProblems(view).toList());
     }
 
     private RolloutOutcome unknown(ChangeRequest request, String reason) {
-        return new RolloutOutcome(request.number(), RolloutOutcome.UNKNOWN, Optional.empty(), List.of(reason), List.of(), List.copyOf(trials.values()));
+        return new RolloutOutcome(request.number(), RolloutOutcome.UNKNOWN, Optional.empty(), List.of(reason), List.of(), List.copyOf(trials.values()),
+                List.of());
     }
 
     private void show(Rollout rollout, RolloutView view) {
@@ -166,7 +171,14 @@ final class RolloutFollower {
                 .flatMap(member -> problems(member, rollout).map(problem -> member.name() + " " + problem)).toList();
         List<String> leftAlone = concerned(rollout, view).filter(member -> member.presence() == Presence.FOREIGN).map(PeerView::name).toList();
         String outcome = rollout.failure().isPresent() ? RolloutOutcome.TAKEN_BACK : problems.isEmpty() ? RolloutOutcome.DONE : RolloutOutcome.INCOMPLETE;
-        return new RolloutOutcome(rollout.request().number(), outcome, rollout.failure(), problems, leftAlone, List.copyOf(trials.values()));
+        Optional<String> unprotected = RolloutAnswers.unprotected(rollout.request(), concerned(rollout, view).toList()).filter(_ -> rollout.failure().isEmpty());
+        return new RolloutOutcome(rollout.request().number(), outcome, rollout.failure(), problems, leftAlone, List.copyOf(trials.values()),
+                Stream.concat(unprotected.stream(), remainingProblems(view)).toList());
+    }
+
+    /** A change may be only half of a remedy, such as a higher quota while the alarm stays. */
+    private Stream<String> remainingProblems(RolloutView view) {
+        return rollouts.problems().stream().map(problem -> view.name(view.self()) + " has a problem: " + problem.text());
     }
 
     private static Stream<PeerView> concerned(Rollout rollout, RolloutView view) {

@@ -3,6 +3,7 @@ package io.tenon.rollout.record;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A change that an operator asks for.
@@ -46,6 +47,10 @@ public record ChangeRequest(String id, String author, String command, long numbe
 
     public ChangeRequest by(String otherAuthor) {
         return new ChangeRequest(id, otherAuthor, command, number, edits, observeMillis, without, undoes, pauses);
+    }
+
+    public ChangeRequest skipping(List<String> more) {
+        return new ChangeRequest(id, author, command, number, edits, observeMillis, Stream.concat(without.stream(), more.stream()).toList(), undoes, pauses);
     }
 
     public ChangeRequest withEdits(List<ChoiceEdit> other) {

@@ -34,12 +34,13 @@ public record RolloutPlan(ChangeRequest request, List<Step> order, List<PeerView
         List<Step> order = new ArrayList<>();
         List<PeerView> leftOut = new ArrayList<>();
         List<PeerView> awaited = new ArrayList<>();
+        List<PeerView> unready = new ArrayList<>();
         for (PeerView member : refusals.isEmpty() ? concerned(request, view) : List.<PeerView>of()) {
             Optional<MemberReport> report = member.presentReport();
             if (member.presence() == Presence.FOREIGN || request.without().contains(member.name())) {
                 leftOut.add(member);
             } else if (report.isEmpty() || report.get().status().obstacle().isPresent()) {
-                refusals.add(member.name() + " " + obstacle(member) + "; to go on without it, add --without " + member.name());
+                unready.add(member);
             } else if (!report.get().checks().containsKey(request.id())) {
                 awaited.add(member);
             } else {
@@ -48,10 +49,26 @@ public record RolloutPlan(ChangeRequest request, List<Step> order, List<PeerView
                 order.add(new Step(member, check));
             }
         }
-        if (refusals.isEmpty() && awaited.isEmpty()) {
+        if (!unready.isEmpty()) {
+            refusals.addAll(refusalsOfUnready(request, unready, view));
+        } else if (refusals.isEmpty() && awaited.isEmpty()) {
             refusalOfSkipped(request, order, leftOut, view).or(() -> refusalOfQuorum(order, view)).ifPresent(refusals::add);
         }
         return new RolloutPlan(request, List.copyOf(order), List.copyOf(leftOut), List.copyOf(awaited), List.copyOf(refusals));
+    }
+
+    /** Advises {@code --without} only if the change could then begin. */
+    private static List<String> refusalsOfUnready(ChangeRequest request, List<PeerView> unready, RolloutView view) {
+        List<String> names = unready.stream().map(PeerView::name).toList();
+        RolloutPlan without = of(request.skipping(names), view);
+        String option = "--without " + String.join(",", names);
+        List<String> refusals = new ArrayList<>(unready.stream().map(member -> member.name() + " " + obstacle(member)).toList());
+        if (without.canBegin()) {
+            refusals.add(refusals.removeLast() + "; to go on without " + (names.size() == 1 ? "it" : "these members") + ", add " + option);
+        } else if (without.order.stream().allMatch(step -> step.check.problems().isEmpty())) {
+            without.refusals.forEach(reason -> refusals.add("skipping " + String.join(" and ", names) + " would not help: " + reason));
+        }
+        return refusals;
     }
 
     private static List<String> refusalsOfCluster(ChangeRequest request, RolloutView view) {

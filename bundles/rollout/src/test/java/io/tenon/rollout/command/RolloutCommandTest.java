@@ -14,6 +14,7 @@ import io.tenon.api.deploy.BundleName;
 import io.tenon.api.deploy.PlannedBundle;
 import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.api.deploy.PlannedBundle.RunState;
+import io.tenon.api.status.Problem;
 import io.tenon.rollout.code.PatchRelease;
 import io.tenon.rollout.code.SignedJars;
 import io.tenon.rollout.record.ChangeImpact;
@@ -118,6 +119,41 @@ class RolloutCommandTest {
     }
 
     @Test
+    void planHasNoRowForAnUnchangedChoice() throws InterruptedException {
+        run("set log-level=warn --yes");
+        String plan = run("set log-level=warn max-txn-ops=5");
+        assertTrue(plan.contains("CHOICE\tFOR\tNOW\tTHEN\n--max-txn-ops\tall members\tno choice\t5\n\n") && !plan.contains("--log-level"), plan);
+    }
+
+    @Test
+    void planSaysThatNothingChanges() throws InterruptedException {
+        cluster.check = new MemberCheck(ChangeImpact.NONE, List.of(), List.of());
+        assertTrue(run("set log-level=warn").contains("\nThis records the choices, and changes nothing on the members"));
+        run("set log-level=warn --yes");
+        assertTrue(run("set log-level=warn").startsWith("Plan of rollout 2: rollout set log-level=warn\n\nThis changes no choice, and nothing on"));
+    }
+
+    @Test
+    void planWarnsOfTheEngineMemory() throws InterruptedException {
+        assertTrue(run("storage memory").contains("Warning: the engine memory is meant for tests"));
+        assertFalse(run("storage bolt").contains("Warning"));
+    }
+
+    @Test
+    void planAndResultNameTheWayAroundAProtection() throws InterruptedException {
+        cluster.setPresence("m2", Presence.FOREIGN, "runs etcd");
+        String warning = "Warning: a protection that this rollout sets is not enforced for calls through m2.";
+        assertTrue(run("start api-v2").contains(warning));
+        assertEquals("Rollout 1 is done.\nLeft alone: m2\n" + warning, run("start api-v2 --yes"));
+    }
+
+    @Test
+    void resultListsTheProblemsThatRemain() throws InterruptedException {
+        cluster.problems.add(new Problem(Problem.Kind.ALARM, "NOSPACE", "run etcdctl alarm disarm"));
+        assertEquals("Rollout 1 is done.\nWarning: m1 has a problem: run etcdctl alarm disarm", run("set " + QUOTA + "=8GiB --yes"));
+    }
+
+    @Test
     void refusedPlanFailsAlsoAsJson() {
         cluster.check = new MemberCheck(ChangeImpact.NONE, List.of(), List.of("it is locked"));
         assertFalse(failure("start api-v2").contains("nothing to do"));
@@ -161,7 +197,7 @@ class RolloutCommandTest {
         assertEquals("Rollout 1 is done.", run("set --" + QUOTA + "=8GiB log-level=warn --yes"));
         run("set log-level debug --member m2 --yes");
         run("--yes start edge.v2");
-        assertEquals("{\"number\":4,\"outcome\":\"done\",\"failure\":null,\"problems\":[],\"leftAlone\":[],\"trials\":[]}",
+        assertEquals("{\"number\":4,\"outcome\":\"done\",\"failure\":null,\"problems\":[],\"leftAlone\":[],\"trials\":[],\"warnings\":[]}",
                 run("storage rocksdb --yes --json"));
         assertEquals(List.of("setting/log-level=warn", "m2 setting/log-level=debug", "setting/" + QUOTA + "=8589934592", "state/api-v2=running",
                 "engine=rocksdb"), choices());

@@ -1,5 +1,6 @@
 package io.tenon.rollout.report;
 
+import io.tenon.api.status.Problem;
 import io.tenon.rollout.Rollouts;
 import io.tenon.rollout.record.ChangeImpact;
 import io.tenon.rollout.record.ChangeRequest;
@@ -33,6 +34,7 @@ public final class FakeRollouts implements Rollouts {
     public final Deque<Runnable> steps = new ArrayDeque<>();
     /** The requests that have left the member. */
     public final List<ChangeRequest> planned = new ArrayList<>();
+    public final List<Problem> problems = new ArrayList<>();
     public ClusterRecord record = ClusterRecord.NONE;
     public MemberCheck check = new MemberCheck(ChangeImpact.BUNDLE, List.of("restarts backup"), List.of());
     public long leader = 3;
@@ -108,6 +110,11 @@ public final class FakeRollouts implements Rollouts {
             steps.remove().run();
         }
         return new RolloutView(1, leader, record, List.copyOf(members.values()));
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return problems;
     }
 
     @Override

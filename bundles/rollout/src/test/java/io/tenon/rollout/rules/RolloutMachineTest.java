@@ -179,7 +179,10 @@ class RolloutMachineTest {
     @Test
     void riskyChangeTakesNoMemberThatTheQuorumNeeds() {
         m(3).crash();
-        assertTrue(refusals(cluster.set(m(1), PLUGIN, "new"), m(1)).getFirst().endsWith("add --without m3"));
+        List<String> refusals = refusals(cluster.set(m(1), PLUGIN, "new"), m(1));
+        assertEquals("m3 is ABSENT", refusals.getFirst());
+        assertTrue(refusals.getLast().startsWith("skipping m3 would not help: the quorum needs m2"));
+        assertEquals(List.of("m3 is ABSENT; to go on without it, add --without m3"), refusals(cluster.set(m(1), QUOTA, "new"), m(1)));
         assertTrue(refusals(cluster.set(m(1), PLUGIN, "new", "m3"), m(1)).getFirst().startsWith("the quorum needs m2"));
     }
 

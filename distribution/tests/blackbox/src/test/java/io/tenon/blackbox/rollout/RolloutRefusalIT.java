@@ -180,6 +180,7 @@ class RolloutRefusalIT {
             String output = cluster.ok("m1", "stop raft-prevote" + NOW);
             assertTrue(output.contains("Left alone: etcd") && output.contains("Left alone: older"), output);
             assertEquals(List.of("", ""), cluster.versions("raft-prevote"));
+            assertTrue(cluster.ok("m1", "set tenon-protect=/app/").contains("is not enforced for calls through etcd or older"));
 
             RolloutCluster.lead(etcd.endpoint(), all);
             cluster.replace("m1", RolloutCluster.status(cluster.server("m1").endpoint()).getHeader().getMemberId());
