@@ -12,7 +12,7 @@
 
   <artifactId>tenon-api-json</artifactId>
   <name>Tenon bundle: api-json</name>
-  <description>Serves the v3 API as JSON, and health checks.</description>
+  <description>Serves the v3 API as JSON, and /version.</description>
 
   <properties>
     <bundle.name>io.tenon.edge.json</bundle.name>

@@ -12,7 +12,7 @@
 
   <artifactId>tenon-listener</artifactId>
   <name>Tenon bundle: listener</name>
-  <description>Opens the client ports, with TLS.</description>
+  <description>Opens the client ports, with TLS and the probes.</description>
 
   <properties>
     <bundle.name>io.tenon.listener</bundle.name>

@@ -5,9 +5,9 @@
 {{- if and .Values.console.enabled (not (and .Values.auth.enabled .Values.tls.client.enabled)) -}}
 {{- fail "console.enabled needs auth.enabled and tls.client.enabled" -}}
 {{- end -}}
-{{- range list "api-json" "metrics" (printf "storage-%s" .Values.storageEngine) -}}
+{{- range list "metrics" (printf "storage-%s" .Values.storageEngine) -}}
 {{- if has (printf "-%s" .) $.Values.extraBundles.names -}}
-{{- fail (printf "extraBundles.names cannot leave out %s: the chart needs the bundles for probes, metrics and storageEngine" .) -}}
+{{- fail (printf "extraBundles.names cannot leave out %s: the chart needs the bundles for metrics and storageEngine" .) -}}
 {{- end -}}
 {{- end -}}
 {{- $ownAuthority := or .Values.tls.client.existingSecret .Values.tls.certManager.issuerRef -}}

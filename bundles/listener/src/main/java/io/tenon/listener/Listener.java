@@ -36,6 +36,7 @@ import io.tenon.listener.port.ClientPortException;
 import io.tenon.listener.port.ClientTls;
 import io.tenon.listener.port.ListenAddress;
 import io.tenon.listener.port.ListenAddress.Encryption;
+import io.tenon.listener.probe.HealthChecks;
 import io.tenon.spi.http.HttpApi;
 import io.tenon.spi.node.ClientDrain;
 import io.tenon.tls.Tls;
@@ -95,6 +96,7 @@ public final class Listener {
     private final RequestMemory requests;
     private final ServiceRegistry services;
     private final HttpHandlers http;
+    private final HealthChecks health;
     private final HttpApiLimits apiLimits;
     private final Map<ServiceReference<?>, Supplier<Handler>> handlers = new ConcurrentHashMap<>();
     private final CountDownLatch served = new CountDownLatch(1);
@@ -112,7 +114,8 @@ public final class Listener {
 
     @Activate
     public Listener(BundleContext context, @Reference NodeConfig config, @Reference(target = Slot.TARGET) NodeControl node,
-                    @Reference KeptPorts sockets, @Reference(target = Slot.TARGET) RequestMemory requests, @Reference(target = Slot.TARGET) Gate gate) {
+                    @Reference KeptPorts sockets, @Reference(target = Slot.TARGET) RequestMemory requests, @Reference(target = Slot.TARGET) Gate gate,
+                    @Reference HealthChecks health) {
         this.context = context;
         this.gate = gate;
         this.sockets = sockets;
@@ -120,6 +123,8 @@ public final class Listener {
         this.config = config;
         this.node = node;
         this.http = new HttpHandlers(HttpSettings.of(config), requests);
+        this.health = health;
+        health.addTo(http);
         this.apiLimits = new HttpApiLimits(() -> config.limits().maxRequestBytes(), requests);
         this.services = new ServiceRegistry(WaitingCalls.LONGEST_WAIT,
                 "extensive".equals(config.flags().get("metrics")) ? CallCounts.Detail.EXTENSIVE : CallCounts.Detail.BASIC);
@@ -141,12 +146,13 @@ public final class Listener {
             ports = new ClientPorts(settings, new ClientPorts.Parts(services, http, sockets, tls(settings)), requests);
             if (!served.await(PROBES_DELAY_MILLIS, TimeUnit.MILLISECONDS)) {
                 // The node may be waiting for a quorum. Liveness probes and scrapes are answered meanwhile, as in etcd.
-                ports.openProbes();
+                openProbes();
                 served.await();
             }
             warmUp.ifPresent(present -> warmUp(present, settings));
             if (!stopping) {
                 ports.open();
+                health.onServing();
                 serving = Optional.of(context.registerService(ClientAddresses.class, new ClientAddresses(ports.addresses()), new Hashtable<>()));
                 LOG.info("ready to serve client requests");
                 settings.listen().forEach(Listener::logServing);
@@ -159,6 +165,11 @@ public final class Listener {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void openProbes() throws ClientPortException {
+        health.onWaiting();
+        ports.openProbes();
     }
 
     /** A failure only makes the first requests slow, so the ports open after it, too. */
@@ -175,7 +186,7 @@ public final class Listener {
 
     private void beginWarmUp() {
         try {
-            ports.openProbes();
+            openProbes();
             ports.reserve();
         } catch (ClientPortException e) {
             node.fail(e.getMessage());

@@ -211,7 +211,7 @@ class ChartIT {
             tls.certManager.issuerRef.name=ca      | in tls.certManager.peerIssuerRef
             tls.peer.existingSecret=own,tls.client.existingSecret=own | Set tls.peer.allowedCommonName
             restore.from=saved.db                  | a path in restore.volume
-            extraBundles.names={-api-json}         | cannot leave out api-json
+            extraBundles.names={-metrics}          | cannot leave out metrics
             extraBundles.names={-storage-mvstore}  | cannot leave out storage-mvstore
             extraBundles.names={@}                 | /extraBundles/names
             rollout.accept=all                     | /rollout/accept

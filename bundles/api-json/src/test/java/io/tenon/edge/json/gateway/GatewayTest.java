@@ -19,8 +19,8 @@ import io.tenon.api.auth.Demand;
 import io.tenon.api.auth.Gate;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.Flags;
+import io.tenon.api.config.NodeConfig;
 import io.tenon.api.request.RequestMemory;
-import io.tenon.edge.json.FakeHealthNode;
 import io.tenon.listener.ClientPorts;
 import io.tenon.listener.PortSettings;
 import io.tenon.wire.etcdserverpb.RangeRequest;
@@ -181,8 +181,10 @@ class GatewayTest {
     }
 
     private Client open(Compat compat) throws Exception {
-        ports = new ClientPorts(PortSettings.of(FakeHealthNode.config(compat), 1));
-        var gateway = new GatewayHandler(FakeHealthNode.config(compat), ports.calls(), new AuthOff(), memory);
+        NodeConfig config = Flags.parse(Map.of("tenon-compat", compat.minorVersion(), "max-request-bytes", "1", "cors", "*", "host-whitelist", "*",
+                "listen-client-urls", "http://127.0.0.1:0", "advertise-client-urls", "http://127.0.0.1:2379"));
+        ports = new ClientPorts(PortSettings.of(config, 1));
+        var gateway = new GatewayHandler(config, ports.calls(), new AuthOff(), memory);
         ports.http().addHandler("/v3/*", () -> gateway);
         ports.addService(keys);
         ports.addService(watches);

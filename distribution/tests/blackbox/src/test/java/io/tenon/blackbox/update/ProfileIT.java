@@ -29,7 +29,8 @@ class ProfileIT {
     void minimalProfileServesClients() throws Exception {
         try (TenonServer server = TenonServer.start(folder.resolve("node.etcd"), "--profile", "minimal"); GatewayClient http = new GatewayClient(server)) {
             assertServes(server);
-            assertEquals(404, http.get("/health").statusCode());
+            assertEquals(200, http.get("/readyz").statusCode());
+            assertEquals(404, http.get("/version").statusCode());
             System.err.printf("minimal: %d MiB resident%n", server.usage().residentBytes() >> 20);
             assertEquals(143, server.stop());
             assertFalse(server.log().contains("\"level\":\"error\""), server.log());

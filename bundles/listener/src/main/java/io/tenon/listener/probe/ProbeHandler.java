@@ -1,8 +1,9 @@
-package io.tenon.edge.json;
+package io.tenon.listener.probe;
 
 import io.tenon.http.GetHandler;
 import io.tenon.http.HttpResponses;
 import io.tenon.http.RequestExecutor;
+import io.tenon.listener.probe.HealthChecks.Check;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,34 +12,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.eclipse.jetty.http.HttpStatus;
-import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
-import org.osgi.service.component.annotations.Activate;
-import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Reference;
 
-/**
- * An endpoint for probes: its path runs all checks, and each check has a path below. {@code verbose} lists them, {@code exclude=name} leaves one out. A check
- * returns the text of an error.
- */
-abstract class ProbeHandler extends GetHandler {
-
-    /** The check that etcd lacks. It is listed only when it fails or is asked for by its path, so that a healthy member answers as etcd does. */
-    private static final String PROGRESS = "progress";
-
-    /** A check; its answer may be handled on the executor. */
-    interface Check extends Function<Executor, CompletableFuture<Optional<String>>> {
-    }
+/** An endpoint for probes: its path runs all checks, and each check has a path below. {@code verbose} lists them, {@code exclude=name} leaves one out. */
+final class ProbeHandler extends GetHandler {
 
     /** The outcome of a check. */
     private record Outcome(String name, Optional<String> error) {
 
+        /** The check that etcd lacks is listed only when it fails or is asked for by its path, so that a healthy member answers as etcd does. */
         boolean isListed() {
-            return error.isPresent() || !name.equals(PROGRESS);
+            return error.isPresent() || !name.equals(HealthChecks.PROGRESS);
         }
 
         String line() {
@@ -57,7 +44,7 @@ abstract class ProbeHandler extends GetHandler {
     }
 
     @Override
-    protected final void get(Request request, Response response, Callback callback) {
+    protected void get(Request request, Response response, Callback callback) {
         String asked = Request.getPathInContext(request);
         var parameters = Request.extractQueryParameters(request);
         boolean verbose = parameters.getNames().contains("verbose");
@@ -92,37 +79,6 @@ abstract class ProbeHandler extends GetHandler {
             HttpResponses.plain(response, HttpStatus.SERVICE_UNAVAILABLE_503, lines.toString(), callback);
         } else {
             HttpResponses.plain(response, HttpStatus.OK_200, (verbose ? lines.toString() : "") + "ok", callback);
-        }
-    }
-
-    private static Check reading(HealthChecks checks, HealthChecks.Read kind) {
-        return executor -> checks.read(kind, executor).thenApply(error -> error.map(text -> "range error: " + text));
-    }
-
-    /** {@code /livez}: should this process be restarted? */
-    @Component(service = Handler.class, property = {"tenon.http.path=/livez", "tenon.http.path=/livez/*", "tenon.public=true"})
-    public static final class LivezHandler extends ProbeHandler {
-
-        @Activate
-        public LivezHandler(@Reference HealthChecks checks) {
-            super("/livez", Map.of(
-                    "serializable_read", reading(checks, HealthChecks.Read.SERIALIZABLE),
-                    PROGRESS, executor -> CompletableFuture.completedFuture(checks.hang())), checks);
-        }
-    }
-
-    /** {@code /readyz}: should clients be sent to this member? */
-    @Component(service = Handler.class, property = {"tenon.http.path=/readyz", "tenon.http.path=/readyz/*", "tenon.public=true"})
-    public static final class ReadyzHandler extends ProbeHandler {
-
-        @Activate
-        public ReadyzHandler(@Reference HealthChecks checks) {
-            super("/readyz", Map.of(
-                    "data_corruption", executor -> CompletableFuture.completedFuture(checks.corruption()),
-                    "serializable_read", reading(checks, HealthChecks.Read.SERIALIZABLE),
-                    "linearizable_read", reading(checks, HealthChecks.Read.LINEARIZABLE),
-                    "non_learner", executor -> CompletableFuture.completedFuture(
-                            checks.isLearner() ? Optional.of("the local member is a learner") : Optional.empty())), checks);
         }
     }
 }

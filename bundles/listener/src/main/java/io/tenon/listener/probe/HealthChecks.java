@@ -1,8 +1,7 @@
-package io.tenon.edge.json;
+package io.tenon.listener.probe;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.CallContext;
-import io.tenon.api.ClientAddresses;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
@@ -14,6 +13,8 @@ import io.tenon.api.maintenance.LocalHealth;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.status.Lack;
+import io.tenon.api.status.Probes;
+import io.tenon.listener.http.HttpHandlers;
 import io.tenon.wire.etcdserverpb.AlarmMember;
 import io.tenon.wire.etcdserverpb.AlarmType;
 import io.tenon.wire.etcdserverpb.RangeRequest;
@@ -21,12 +22,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -34,11 +39,17 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
 /**
- * The health checks of a node, for this bundle's endpoints. No check writes a log entry, and only the linearizable read needs another member: a liveness
- * probe that failed without a quorum would get healthy members restarted during a partition.
+ * The health checks of a node. No check writes a log entry, and only the linearizable read needs another member: a liveness probe
+ * that failed without a quorum would get healthy members restarted during a partition.
  */
-@Component(service = {HealthChecks.class, MetricSource.class}, immediate = true) // Keeps its state while the listener is updated.
-public final class HealthChecks implements MetricSource {
+@Component(service = {HealthChecks.class, Probes.class, MetricSource.class}, immediate = true)
+public final class HealthChecks implements Probes, MetricSource {
+    /** The check that etcd lacks. */
+    static final String PROGRESS = "progress";
+
+    /** Returns the text of an error; the answer may be handled on the executor. */
+    interface Check extends Function<Executor, CompletableFuture<Optional<String>>> {
+    }
 
     /** How to read a key. */
     enum Read { LINEARIZABLE, SERIALIZABLE }
@@ -52,27 +63,39 @@ public final class HealthChecks implements MetricSource {
     private final Outcomes health = new Outcomes();
     /** The outcomes since this bundle started, by endpoint and name, such as {@code readyz} and {@code data_corruption}. */
     private final Map<Key, Outcomes> checks = new ConcurrentSkipListMap<>(Comparator.comparing(Key::type).thenComparing(Key::name));
-    /** Whether the client ports have opened. The ports of {@code --listen-metrics-urls} may open before them. */
-    private volatile boolean serving;
+    /** The checks of {@code /livez}, "should this process be restarted?", and of {@code /readyz}, "should clients be sent to this member?". */
+    private final Map<String, Map<String, Check>> byPath = Map.of(
+            "/livez", Map.of("serializable_read", reading(Read.SERIALIZABLE), PROGRESS, _ -> CompletableFuture.completedFuture(hang())),
+            "/readyz", Map.of("serializable_read", reading(Read.SERIALIZABLE), "linearizable_read", reading(Read.LINEARIZABLE),
+                    "data_corruption", _ -> CompletableFuture.completedFuture(corruption()),
+                    "non_learner", _ -> CompletableFuture.completedFuture(learner())));
+    /** Whether the ports of {@code --listen-metrics-urls} are open, and the client ports are not yet. */
+    private volatile boolean clientsWait;
     /** The reasons for which bundles keep the client ports closed. */
     private final List<Lack> delays = new CopyOnWriteArrayList<>();
 
     @Activate
     public HealthChecks(@Reference(target = Slot.TARGET) LocalHealth local, @Reference(target = Slot.TARGET) KeyValues keyValues,
-                  @Reference(target = Slot.TARGET) LeaderView leader) {
+                        @Reference(target = Slot.TARGET) LeaderView leader) {
         this.local = local;
         this.keyValues = keyValues;
         this.leader = leader;
     }
 
-    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-    void bindClientAddresses(ClientAddresses addresses) {
-        serving = true;
+    /** Adds the probes before the ports open. They stay until the ports have closed, so an update of the listener fails no probe. */
+    public void addTo(HttpHandlers http) {
+        http.addHandler("/health", () -> new HealthHandler(this));
+        byPath.forEach((path, named) -> List.of(path, path + "/*").forEach(served -> http.addHandler(served, () -> new ProbeHandler(path, named, this))));
     }
 
-    @SuppressWarnings("unused") // Declarative Services calls it.
-    void unbindClientAddresses(ClientAddresses addresses) {
-        // The sockets stay open while the listener is updated, so the member still serves.
+    /** The ports for probes open before the client ports. The member is not ready until {@link #onServing}. */
+    public void onWaiting() {
+        clientsWait = true;
+    }
+
+    /** The client ports have opened. */
+    public void onServing() {
+        clientsWait = false;
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -127,22 +150,43 @@ public final class HealthChecks implements MetricSource {
         }
     }
 
-    boolean hasLeader() {
-        return leader.hasLeader();
+    @Override
+    public CompletionStage<Optional<String>> failure(String path) {
+        if (path.equals("/health")) {
+            return health(Set.of(), Read.LINEARIZABLE, Runnable::run);
+        }
+        return new TreeMap<>(byPath.get(path)).values().stream().map(check -> check.apply(Runnable::run))
+                .reduce((first, second) -> first.thenCombine(second, (one, other) -> one.or(() -> other))).orElseThrow();
     }
 
-    boolean isLearner() {
-        return leader.isLearner();
+    /**
+     * The check of {@code /health}: the alarms, then the leader, then the read of a key. The first failure is the reason.
+     *
+     * @param excluded the names of alarms that do not count
+     */
+    CompletableFuture<Optional<String>> health(Set<String> excluded, Read read, Executor executor) {
+        Optional<String> alarm = local.activeAlarms().stream().map(AlarmMember::getAlarm).filter(type -> !excluded.contains(type.name()))
+                .findFirst().map(HealthChecks::text);
+        if (alarm.isPresent()) {
+            return CompletableFuture.completedFuture(alarm);
+        }
+        if (read == Read.LINEARIZABLE && !leader.hasLeader()) {
+            return CompletableFuture.completedFuture(Optional.of("RAFT NO LEADER"));
+        }
+        return read(read, executor).thenApply(error -> error.map(text -> "RANGE ERROR:" + text));
     }
 
-    /** Returns the alarms of the cluster that this member has applied. */
-    List<AlarmMember> alarms() {
-        return local.activeAlarms();
+    private Optional<String> learner() {
+        return leader.isLearner() ? Optional.of("the local member is a learner") : Optional.empty();
+    }
+
+    private Check reading(Read kind) {
+        return executor -> read(kind, executor).thenApply(error -> error.map(text -> "range error: " + text));
     }
 
     /** Reads a key, as a client would, and returns the text of an error. If the client lacks permissions, the node is still healthy. */
-    CompletableFuture<Optional<String>> read(Read kind, Executor executor) {
-        if (kind == Read.LINEARIZABLE && !serving) {
+    private CompletableFuture<Optional<String>> read(Read kind, Executor executor) {
+        if (kind == Read.LINEARIZABLE && clientsWait) {
             return CompletableFuture.completedFuture(Optional.of(NOT_SERVING + delays.stream().findFirst().map(delay -> ": " + delay.reason()).orElse("")));
         }
         // A read needs neither the disk nor the watch loop, so it would succeed on a member whose writes or watches all hang.
@@ -162,7 +206,7 @@ public final class HealthChecks implements MetricSource {
     }
 
     /** The error if a part of this member hangs. Needs no other member. */
-    Optional<String> hang() {
+    private Optional<String> hang() {
         return local.hang().map(Stall::text);
     }
 
@@ -171,9 +215,17 @@ public final class HealthChecks implements MetricSource {
     }
 
     /** The error if a member has found that its data differs. */
-    Optional<String> corruption() {
-        return alarms().stream().anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
+    private Optional<String> corruption() {
+        return local.activeAlarms().stream().anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
                 ? Optional.of("alarm activated: CORRUPT") : Optional.empty();
+    }
+
+    private static String text(AlarmType alarm) {
+        return switch (alarm) {
+            case NOSPACE -> "ALARM NOSPACE";
+            case CORRUPT -> "ALARM CORRUPT";
+            case NONE, UNRECOGNIZED -> "ALARM UNKNOWN";
+        };
     }
 
     /** The text for a check that failed to run. */

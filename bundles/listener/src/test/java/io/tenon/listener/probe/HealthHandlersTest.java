@@ -1,16 +1,14 @@
-package io.tenon.edge.json;
+package io.tenon.listener.probe;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.api.ClientAddresses;
 import io.tenon.api.Refusals;
-import io.tenon.api.cluster.Cluster;
-import io.tenon.api.config.Compat;
+import io.tenon.api.config.Flags;
 import io.tenon.api.consensus.Stall;
 import io.tenon.api.kv.KeyValues;
-import io.tenon.api.maintenance.Maintenance;
 import io.tenon.api.status.Lack;
+import io.tenon.api.status.Probes;
 import io.tenon.listener.ClientPorts;
 import io.tenon.listener.PortSettings;
 import io.tenon.wire.etcdserverpb.AlarmType;
@@ -20,6 +18,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,19 +31,14 @@ class HealthHandlersTest {
 
     private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final FakeHealthNode node = new FakeHealthNode();
+    private final HealthChecks checks = new HealthChecks(node, node.as(KeyValues.class), node);
     private ClientPorts ports;
 
     @BeforeEach
     void open() throws Exception {
-        ports = new ClientPorts(PortSettings.of(FakeHealthNode.config(Compat.V3_5), 1));
-        var checks = new HealthChecks(node, node.as(KeyValues.class), node);
-        checks.bindClientAddresses(new ClientAddresses(List.of()));
-        ports.http().addHandler("/version", () -> new VersionHandler(FakeHealthNode.config(Compat.V3_5), node.as(Cluster.class), node.as(Maintenance.class)));
-        ports.http().addHandler("/health", () -> new HealthHandler(checks));
-        for (String below : List.of("", "/*")) {
-            ports.http().addHandler("/livez" + below, () -> new ProbeHandler.LivezHandler(checks));
-            ports.http().addHandler("/readyz" + below, () -> new ProbeHandler.ReadyzHandler(checks));
-        }
+        ports = new ClientPorts(PortSettings.of(Flags.parse(Map.of("listen-client-urls", "http://127.0.0.1:0",
+                "advertise-client-urls", "http://127.0.0.1:2379")), 1));
+        checks.addTo(ports.http());
         ports.open();
     }
 
@@ -64,21 +58,6 @@ class HealthHandlersTest {
     private String get(String path) throws Exception {
         var response = send("GET", path);
         return response.statusCode() + " " + response.headers().firstValue("content-type").orElse("-") + " " + response.body();
-    }
-
-    @Test
-    void versionShowsServerAndCluster() throws Exception {
-        assertEquals("200 application/json {\"etcdserver\":\"3.5.33\",\"etcdcluster\":\"3.5.0\"}", get("/version"));
-        node.version = Optional.empty();
-        assertEquals("200 application/json {\"etcdserver\":\"3.5.33\",\"etcdcluster\":\"not_decided\"}", get("/version"));
-    }
-
-    @Test
-    void versionShowsStorageVersionSince36() throws Exception {
-        ports.http().addHandler("/version", () -> new VersionHandler(FakeHealthNode.config(Compat.V3_6), node.as(Cluster.class), node.as(Maintenance.class)));
-        assertEquals("200 application/json {\"etcdserver\":\"3.6.14\",\"etcdcluster\":\"3.5.0\",\"storage\":\"3.6.0\"}", get("/version"));
-        node.refusal = Optional.of(Refusals.SERVER_STOPPED);
-        assertEquals("200 application/json {\"etcdserver\":\"3.6.14\",\"etcdcluster\":\"3.5.0\",\"storage\":\"unknown\"}", get("/version"));
     }
 
     @Test
@@ -102,16 +81,27 @@ class HealthHandlersTest {
 
     @Test
     void nodeIsLiveButNotHealthyBeforeItServesClients() throws Exception {
-        ports.http().addHandler("/health", () -> new HealthHandler(new HealthChecks(node, node.as(KeyValues.class), node)));
+        checks.onWaiting();
         assertEquals(OK + "{\"health\":\"true\",\"reason\":\"\"}", get("/health?serializable=true"));
         assertEquals("503 text/plain; charset=utf-8 {\"health\":\"false\",\"reason\":\"RANGE ERROR:etcdserver: not ready to serve client requests\"}\n",
                 get("/health"));
+        checks.onServing();
+        assertEquals(OK + "ok\n", get("/readyz"));
+    }
+
+    @Test
+    void serviceAgreesWithThePaths() throws Exception {
+        for (List<AlarmType> alarms : List.of(List.<AlarmType>of(), List.of(AlarmType.NOSPACE), List.of(AlarmType.CORRUPT))) {
+            node.alarms = alarms;
+            for (String path : Probes.PATHS) {
+                assertEquals(send("GET", path).statusCode() == 200, checks.failure(path).toCompletableFuture().get().isEmpty(), path + alarms);
+            }
+        }
     }
 
     @Test
     void readyzNamesTheDelayOfTheClientPorts() throws Exception {
-        var checks = new HealthChecks(node, node.as(KeyValues.class), node);
-        ports.http().addHandler("/readyz", () -> new ProbeHandler.ReadyzHandler(checks));
+        checks.onWaiting();
         var delay = new Lack("compiled code", "the client ports", "it warms up");
         checks.bindDelay(delay);
         assertTrue(get("/readyz").contains("not ready to serve client requests: it warms up\n"), get("/readyz"));
@@ -127,7 +117,7 @@ class HealthHandlersTest {
 
     @Test
     void onlyGetIsAllowed() throws Exception {
-        for (String path : List.of("/version", "/health", "/readyz")) {
+        for (String path : List.of("/health", "/readyz")) {
             var response = send("POST", path);
             assertEquals("405 GET nosniff Method Not Allowed\n", response.statusCode() + " "
                     + response.headers().firstValue("allow").orElse("-") + " "
@@ -144,7 +134,7 @@ class HealthHandlersTest {
                 get("/readyz?exclude=linearizable_read&verbose"));
         assertEquals(OK + "ok\n", get("/readyz/data_corruption"));
         assertEquals("404 text/plain; charset=utf-8 404 page not found\n", get("/readyz/foo"));
-        assertEquals("404 text/plain; charset=utf-8 404 page not found\n", get("/version/"));
+        assertEquals("404 text/plain; charset=utf-8 404 page not found\n", get("/health/"));
     }
 
     @Test
