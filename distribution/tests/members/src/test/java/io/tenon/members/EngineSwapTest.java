@@ -34,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +60,14 @@ class EngineSwapTest {
     private SwapRunner swaps;
 
     private void start(StorageEngine engine) throws Exception {
-        cluster = new ManualCluster(folder, engine);
+        start(engine, Map.of());
+    }
+
+    private void start(StorageEngine engine, Map<String, String> flags) throws Exception {
+        cluster = new ManualCluster(engine, flags, InProcessMember.Setting.MAX_UNSAVED_BYTES);
+        for (String name : List.of("a", "b", "c")) {
+            cluster.start(name, folder.resolve(name));
+        }
         cluster.fill("before", 20);
         cluster.converge();
         member = cluster.leader();
@@ -122,6 +130,16 @@ class EngineSwapTest {
         assertTrue(refusal.contains("TENON_HEAP="), refusal);
         begin(new HeapEngine(member.parts.stateMemory().freeBytes()));
         untilOver(SwapPhase.SERVING);
+    }
+
+    /** The pages of bolt alone are larger than this quota. */
+    @Test
+    void storeThatWouldExceedTheQuotaDoesNotServe() throws Exception {
+        start(new MemoryEngine(), Map.of("quota-backend-bytes", "12000"));
+        begin(new BoltEngine());
+        untilOver(SwapPhase.FAILED);
+        assertTrue(progress().text().endsWith("raise --quota-backend-bytes first"), progress().text());
+        assertOldEngineServes();
     }
 
     /** The engine {@code memory} with a fixed estimate. */

@@ -82,8 +82,12 @@ final class ManualCluster {
 
     /** No member is started yet. */
     ManualCluster(StorageEngine engine, Compat compat, long maxUnsavedBytes) {
-        setting = new InProcessMember.Setting(INITIAL, NodeConfig.Bootstrap.State.NEW, engine, () -> nowNanos, new Side(),
-                Map.of("tenon-compat", compat.minorVersion()), maxUnsavedBytes);
+        this(engine, Map.of("tenon-compat", compat.minorVersion()), maxUnsavedBytes);
+    }
+
+    /** No member is started yet. All get these flags. */
+    ManualCluster(StorageEngine engine, Map<String, String> flags, long maxUnsavedBytes) {
+        setting = new InProcessMember.Setting(INITIAL, NodeConfig.Bootstrap.State.NEW, engine, () -> nowNanos, new Side(), flags, maxUnsavedBytes);
     }
 
     InProcessMember start(String name, Path data) throws Exception {

@@ -235,6 +235,11 @@ public final class NodeParts {
         feedAccount.close();
     }
 
+    /** The quota of the store at this moment. Thread-safe. */
+    public long quotaBytes() {
+        return config.storage().quotaBytes();
+    }
+
     public NodeIdentity identity() {
         return identity;
     }

@@ -8,6 +8,7 @@ import io.tenon.api.swap.SwapPhase;
 import io.tenon.api.swap.SwapPlan;
 import io.tenon.api.swap.SwapProgress;
 import io.tenon.api.swap.SwapProgress.Amount;
+import io.tenon.api.text.Sizes;
 import io.tenon.runtime.member.NodeParts;
 import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.runtime.member.storage.Manifest;
@@ -22,6 +23,7 @@ import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
+import io.tenon.wire.etcdserverpb.AlarmType;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -281,6 +283,7 @@ final class EngineSwap implements Loop, SessionReplacement {
             }
             target.session().flush();
             target.compare(serving.session());
+            requireQuota(serving.session());
             if (cancelled.isPresent()) {
                 inbox.offer(() -> end(SwapPhase.CANCELLED, cancelled.get()));
                 return Optional.empty();
@@ -301,6 +304,19 @@ final class EngineSwap implements Loop, SessionReplacement {
         switched = true;
         old = Optional.of(serving);
         return Optional.of(target.session());
+    }
+
+    /**
+     * The same rows have another size in each engine, which only the copy tells. While the alarm NOSPACE stops writes anyway, any swap goes through, so that a
+     * member can go back to its engine, or adopt that of its cluster.
+     */
+    private void requireQuota(EngineSession serving) throws EngineException {
+        long oldBytes = serving.size().uncompressed().inUseBytes();
+        long newBytes = target.session().size().uncompressed().inUseBytes();
+        if (newBytes >= node.quotaBytes() && newBytes > oldBytes && !node.machines().alarms().active(AlarmType.NOSPACE)) {
+            throw new EngineException("the store would grow from " + Sizes.format(oldBytes) + " to " + Sizes.format(newBytes) + ", and the quota of "
+                    + Sizes.format(node.quotaBytes()) + " would stop all writes; raise --quota-backend-bytes first");
+        }
     }
 
     private void replaceManifest(EngineSession serving) throws IOException {
