@@ -3,7 +3,6 @@ package io.tenon.rollout.member;
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flags;
-import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.BundleChoices.SettingsEffect;
 import io.tenon.api.deploy.PlannedBundle;
 import io.tenon.api.deploy.PlannedBundle.RunState;
@@ -24,8 +23,6 @@ import java.util.TreeMap;
 /** Finds out what one change would do to this member. It fetches the jars, and changes nothing else. Blocks. */
 final class ChangeChecker {
     private static final String QUOTA = "quota-backend-bytes";
-    private static final String MAX_REQUEST = "max-request-bytes";
-    private static final long MIN_REQUEST_BYTES = 1023;
 
     private final MemberParts member;
     private final MemberValues values;
@@ -123,17 +120,16 @@ final class ChangeChecker {
         }
     }
 
-    /** A member that refuses all writes works as it is told to, so its trial would pass. And the alarm NOSPACE would outlast the way back. */
+    /** A trial of such a quota would stop the writes of the whole cluster until it has failed. */
     private Optional<String> refusalOfWrites(String flag, String value) {
-        if (!List.of(QUOTA, MAX_REQUEST).contains(flag) || value.equals(values.config().flags().get(flag))) {
+        if (!flag.equals(QUOTA) || value.equals(values.config().flags().get(flag))) {
             return Optional.empty();
         }
         // The quota 0 stands for the default.
-        NodeConfig parsed = Flags.parse(Map.of(flag, value));
-        long limitBytes = flag.equals(QUOTA) ? parsed.storage().quotaBytes() : parsed.limits().maxRequestBytes();
-        long neededBytes = flag.equals(QUOTA) ? values.board().read().running().map(running -> running.storage().inUseBytes()).orElse(0L) : MIN_REQUEST_BYTES;
+        long limitBytes = Flags.parse(Map.of(flag, value)).storage().quotaBytes();
+        long neededBytes = values.board().read().running().map(running -> running.storage().inUseBytes()).orElse(0L);
         return Optional.of("--" + flag + "=" + value + " would refuse the writes of clients; it has to be above " + neededBytes + " bytes")
-                .filter(_ -> limitBytes > 0 && limitBytes <= neededBytes);
+                .filter(_ -> limitBytes <= neededBytes);
     }
 
     private void checkSettings() {

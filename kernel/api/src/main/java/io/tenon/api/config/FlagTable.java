@@ -17,6 +17,7 @@ import io.tenon.api.config.Flag.Group;
 import io.tenon.api.config.Flag.Standing;
 import io.tenon.api.config.Flag.Versions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +50,11 @@ public final class FlagTable {
 
     private static final List<Flag> ROWS = new ArrayList<>();
     private static final Set<String> NAMES = new HashSet<>();
+    private static final Map<String, RefusedRange> REFUSED_LIVE = new HashMap<>();
+
+    /** The numbers in {@code [from, minimum)}. Those below have a meaning of their own, such as "no limit". */
+    private record RefusedRange(long from, long minimum) {
+    }
 
     static {
         member();
@@ -90,6 +96,16 @@ public final class FlagTable {
     public static boolean isLive(String name) {
         return LIVE.contains(name) || DeclaredFlags.owner(name).isPresent() && !DeclaredFlags.has(name, BundleFlags.Trait.ENABLES_AUTH)
                 && !DeclaredFlags.isListed(Setting.READ_AT_START, name) && !DeclaredFlags.isListed(Setting.MANAGES_MEMBERS_WITH, name);
+    }
+
+    /**
+     * Why a running node does not change a flag to this value, with which it would refuse or block ordinary requests. A start accepts it, as etcd does.
+     *
+     * @param config has the new value
+     */
+    public static Optional<String> liveRefusal(String name, NodeConfig config) {
+        return Optional.ofNullable(REFUSED_LIVE.get(name)).filter(range -> config.number(name) >= range.from && config.number(name) < range.minimum)
+                .map(range -> "--" + name + "=" + config.text(name) + " would refuse the requests of clients; it has to be at least " + range.minimum);
     }
 
     /** True for a flag that no bundle has to declare. */
@@ -165,14 +181,20 @@ public final class FlagTable {
 
     private static void storage() {
         served(Group.STORAGE, "quota-backend-bytes", INT, "0", "backend quota in bytes, beyond which writes are refused (0: 2 GiB, negative: no quota)");
+        refusedLive("quota-backend-bytes", 1, 1 << 20);
         served(Group.STORAGE, "backend-batch-interval", DURATION, "0s", "maximum time between backend commits (0: 1s; 100ms if the quota is tiny)");
         served(Group.STORAGE, "backend-batch-limit", INT, "0", "maximum operations between backend commits (0: 10000)");
         row(Group.STORAGE, "backend-bbolt-freelist-type", TEXT, "map", "only tunes bbolt", Standing.NO_EFFECT, Versions.ALL);
         served(Group.STORAGE, "auto-compaction-mode", TEXT, "periodic", "'periodic' or 'revision'");
         served(Group.STORAGE, "auto-compaction-retention", TEXT, "0", "how much history to keep: hours, a duration, or revisions (0: all)");
         served(Group.STORAGE, "max-txn-ops", UINT, "128", "maximum operations in a transaction");
+        // A lock of etcd's client has two operations in a branch.
+        refusedLive("max-txn-ops", 0, 2);
         served(Group.STORAGE, "max-request-bytes", UINT, "1572864", "maximum request size in bytes");
+        refusedLive("max-request-bytes", 0, 1 << 10);
         served(Group.STORAGE, "max-concurrent-streams", UINT32, "4294967295", "maximum concurrent streams of a client connection");
+        // A client's watches and the renewals of its leases each hold a stream, and its calls need another.
+        refusedLive("max-concurrent-streams", 1, 3);
         served(Group.STORAGE, "enable-grpc-gateway", BOOL, "true", "serve JSON over HTTP (gRPC gateway)");
         served(Group.STORAGE, "grpc-keepalive-min-time", DURATION, "5s", "minimum interval of keepalive pings from clients");
         served(Group.STORAGE, "grpc-keepalive-interval", DURATION, "2h0m0s", "interval of keepalive pings to idle clients (0: never)");
@@ -313,6 +335,10 @@ public final class FlagTable {
 
     private static void served(Group group, String name, FlagKind kind, String value, String help) {
         row(group, name, kind, value, help, Standing.SERVED, Versions.ALL);
+    }
+
+    private static void refusedLive(String name, long from, long minimum) {
+        REFUSED_LIVE.put(name, new RefusedRange(from, minimum));
     }
 
     private static void from36(String name, FlagKind kind, String value, String help) {

@@ -118,8 +118,8 @@ class LiveFlagsIT {
 
     @Test
     void raisedQuotaEndsNoSpace() throws Exception {
-        assertFalse(set("quota-backend-bytes=1").contains("restarted"));
-        assertEquals(Status.Code.RESOURCE_EXHAUSTED, client.put("full", ByteString.EMPTY).code());
+        assertFalse(set("quota-backend-bytes=1MiB").contains("restarted"));
+        assertEquals(Status.Code.RESOURCE_EXHAUSTED, client.put("full", ByteString.copyFrom(new byte[1 << 20])).code());
         Await.until("the alarm", () -> hasAlarm());
         set("quota-backend-bytes=8GiB");
         client.ok("Maintenance/Alarm", AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.DEACTIVATE).setAlarm(AlarmType.NOSPACE)

@@ -57,6 +57,7 @@ record FlagChanger(Supervisor supervisor, PlanState state, LiveFlagRegistry live
         Plan plan = Plan.of(state.inputs(), Plan.Request.of(next, state.flags.given()));
         plan.errors().stream().filter(error -> !state.plan().errors().contains(error)).forEach(error -> require(false, error));
         Set<String> changed = differences(now.flags(), next.flags());
+        changed.forEach(flag -> FlagTable.liveRefusal(flag, next).ifPresent(refusal -> require(false, refusal)));
         List<String> restarts = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         Map<String, String> unprotected = new TreeMap<>();
@@ -80,8 +81,6 @@ record FlagChanger(Supervisor supervisor, PlanState state, LiveFlagRegistry live
         }
         values.keySet().stream().filter(flag -> DeclaredFlags.isListed(Setting.LEADER_ONLY, flag) && health.isFollower())
                 .forEach(flag -> notes.add("only the leader uses --" + flag + ", and this member is a follower, so all members need it"));
-        values.keySet().stream().filter(flag -> Set.of("quota-backend-bytes", "max-request-bytes").contains(flag) && values.get(flag).matches("[1-9]\\d{0,3}"))
-                .forEach(flag -> notes.add("--" + flag + " is read as " + values.get(flag) + " bytes, so writes are refused; write a unit, such as MiB or GiB"));
         return new SettingsEffect(values, restarts, notes, unprotected);
     }
 

@@ -146,12 +146,6 @@ class FlagChangerTest extends BundleUpdaterFixture {
     }
 
     @Test
-    void quotaWithoutAUnitGetsANote() {
-        assertEquals(1, choices.checkSettings(Map.of("quota-backend-bytes", "8")).notes().size());
-        assertEquals(List.of(), choices.checkSettings(Map.of("quota-backend-bytes", "8GiB")).notes());
-    }
-
-    @Test
     void bundleRestartsOnceForATrialThatIsThenKept() throws IOException {
         add("org.a", "1.0.0", MAIL);
         assertEquals(List.of("org.a"), choices.checkSettings(Map.of("mail-server", "b")).restarts());
@@ -208,6 +202,15 @@ class FlagChangerTest extends BundleUpdaterFixture {
         assertEquals("there is no flag nonsense", refusal(Map.of("nonsense", "1")));
         assertTrue(refusal(Map.of("quota-backend-bytes", "much")).contains("invalid value \"much\""));
         assertEquals(List.of(), starts);
+    }
+
+    @Test
+    void valueThatWouldRefuseAllRequestsIsRefused() {
+        for (String setting : List.of("max-txn-ops=0", "max-request-bytes=0", "max-request-bytes=10", "max-concurrent-streams=1", "quota-backend-bytes=8")) {
+            String[] parts = setting.split("=", 2);
+            assertTrue(refusal(Map.of(parts[0], parts[1])).startsWith("--" + setting + " would refuse the requests of clients"), setting);
+        }
+        done(choices.set(Map.of("max-txn-ops", "2", "max-request-bytes", "1KiB", "max-concurrent-streams", "0", "quota-backend-bytes", "-1"), UNTIL_RESTART));
     }
 
     @Test
