@@ -41,6 +41,7 @@ rollout:
   # From which peers a member accepts choices: verified, insecure or "off". Without tls.peer.enabled, verified accepts none.
   accept: verified
   # Flags and bundles that no rollout may change, such as [tenon-audit, audit]. storage stands for the engine.
+  # A name that the members do not have ends their start, unless it is written as future:NAME.
   locked: []
   # A ConfigMap whose signers.pem has the certificates of the keys that may sign jars. Without it, no jar is accepted.
   signersConfigMap: ""

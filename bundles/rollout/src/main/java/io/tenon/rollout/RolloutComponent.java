@@ -9,10 +9,12 @@ import io.tenon.api.call.ClientCalls;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.NodeIdentity;
+import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.deploy.BundleChoices;
+import io.tenon.api.deploy.PlannedBundle;
 import io.tenon.api.status.Lack;
 import io.tenon.api.status.NodeStatus;
 import io.tenon.api.status.StatusBoard;
@@ -55,13 +57,10 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Connects the {@link RolloutAgent} to its member, and holds the member's start until it has the cluster's choices. Thread-safe. */
 @Component(service = {}, immediate = true)
 public final class RolloutComponent implements RolloutAgent.Host, StartCheck, PeerEndpoint {
-    private static final Logger LOG = LoggerFactory.getLogger(RolloutComponent.class);
     /** A start that is held for a shorter time is not reported. */
     private static final long LACK_DELAY_MILLIS = 2_000;
     private static final long MEMBERS_TIMEOUT_MILLIS = 10_000;
@@ -118,6 +117,12 @@ public final class RolloutComponent implements RolloutAgent.Host, StartCheck, Pe
         values = new MemberValues(config, choices, board, jars, flag -> Optional.ofNullable(bundles.getProperty(Flags.PROPERTY_PREFIX + flag)));
         transfer = new JarTransfer(jars, access);
         policy = MemberPolicy.of(config, jars);
+        // In a serving member, "config set" has restarted this bundle. The kernel takes that change back if the bundle fails.
+        if (bundles.getServiceReference(ClientAddresses.class) != null) {
+            refusalOfLocks().ifPresent(reason -> {
+                throw BadFlagException.refused(reason);
+            });
+        }
         var parts = new MemberParts(values, policy, new EngineChange(swaps, values), transfer);
         var file = new StateFile(folder.resolve("STATE"));
         hadState = access.trust().mode() != PeerTrust.Mode.OFF && file.exists();
@@ -151,8 +156,13 @@ public final class RolloutComponent implements RolloutAgent.Host, StartCheck, Pe
     @Override
     public boolean passed() {
         if (caughtUpMillis == Long.MAX_VALUE) {
+            // The member adopts no choice before it has caught up.
+            Optional<String> refusal = refusalOfLocks();
+            if (refusal.isPresent()) {
+                node.fail(refusal.get());
+                return false;
+            }
             caughtUpMillis = agent.nowMillis();
-            policy.unknownLocks(values).forEach(word -> LOG.warn("--tenon-rollout-locked names neither a flag nor a bundle of this member name={}", word));
             // A member whose cluster can have no choices starts as it would without this bundle.
             mayServe = !hadState && !sharesAuthority && !access.hasTrustedPeer(identity().orElseThrow().memberId());
             if (!mayServe) {
@@ -160,6 +170,11 @@ public final class RolloutComponent implements RolloutAgent.Host, StartCheck, Pe
             }
         }
         return mayServe;
+    }
+
+    private Optional<String> refusalOfLocks() {
+        return policy.refusalOfLocks(values.config().flags().keySet(), values.choices().bundles().stream().map(PlannedBundle::name).toList())
+                .filter(_ -> access.trust().mode() != PeerTrust.Mode.OFF);
     }
 
     @Override

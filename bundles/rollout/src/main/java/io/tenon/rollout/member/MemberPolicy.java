@@ -4,6 +4,7 @@ import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NameList;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.deploy.BundleName;
 import io.tenon.rollout.code.SignedJars;
 import io.tenon.rollout.record.ChoiceSubject;
 import java.util.List;
@@ -19,6 +20,8 @@ import java.util.stream.Stream;
  */
 public record MemberPolicy(Set<String> locked, boolean acceptsCode) {
     private static final String LOCK_FLAG = "tenon-rollout-locked";
+    /** Marks the lock of a flag or bundle that the member does not have yet. */
+    private static final String FUTURE = "future:";
     /** A member can start without these, so the plan of bundles allows their stop. On all members, it would end the service or lock the operator out. */
     private static final Set<String> NEVER_STOPPED = Set.of("listener", "api-grpc", "watch", "transport-http", "shell", "rollout");
 
@@ -26,9 +29,10 @@ public record MemberPolicy(Set<String> locked, boolean acceptsCode) {
         return new MemberPolicy(locks(config), jars.acceptsCode());
     }
 
-    /** The words of the flag, which has the grammar of other protections. */
+    /** The words of the flag, which has the grammar of other protections. Each is a name, or {@link #FUTURE} and a name. */
     public static Set<String> locks(NodeConfig config) {
-        return NameList.prefixes(LOCK_FLAG, config.text(LOCK_FLAG)).stream().map(word -> word.replaceFirst("^--", "")).collect(Collectors.toUnmodifiableSet());
+        return NameList.prefixes(LOCK_FLAG, config.text(LOCK_FLAG)).stream().map(word -> word.replaceFirst("^(" + FUTURE + ")?--", "$1"))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** @param value empty for the removal of a choice */
@@ -50,14 +54,18 @@ public record MemberPolicy(Set<String> locked, boolean acceptsCode) {
         return lock(subject).isPresent();
     }
 
-    /** A locked flag would be useless if its bundle could be stopped or replaced, and a locked bundle if its flags could change. */
     private Optional<String> lock(ChoiceSubject subject) {
-        return locked.stream().sorted().filter(word -> switch (subject.kind()) {
+        return locked.stream().sorted().filter(word -> covers(word.replaceFirst("^" + FUTURE, ""), subject)).findFirst();
+    }
+
+    /** A locked flag would be useless if its bundle could be stopped or replaced, and a locked bundle if its flags could change. */
+    private static boolean covers(String word, ChoiceSubject subject) {
+        return switch (subject.kind()) {
             case SETTING -> word.equals(subject.name()) || bundlesOf(subject.name()).anyMatch(word::equals);
             case STATE, JAR -> bundlesOf(word).anyMatch(bundle -> subject.name().equals(bundle) || subject.name().startsWith(bundle + "-"));
             case ENGINE -> word.equals("storage");
             case RELEASE -> false;
-        }).findFirst();
+        };
     }
 
     /** The word itself, and the bundles that declare a flag of that name or start with it. A bundle such as backup-s3 counts as a part of backup. */
@@ -66,9 +74,16 @@ public record MemberPolicy(Set<String> locked, boolean acceptsCode) {
         return Stream.of(Stream.of(word), DeclaredFlags.owner(word).stream(), started).flatMap(names -> names);
     }
 
-    /** The locks that name nothing on this member, probably because they are misspelled. */
-    public List<String> unknownLocks(MemberValues values) {
-        return locked.stream().filter(word -> !word.equals("storage") && !values.config().flags().containsKey(word) && values.bundle(word).isEmpty()).sorted()
-                .toList();
+    /**
+     * Why this member must not run with its locks: one of them locks nothing, and so is probably misspelled (ADR 58).
+     *
+     * @param bundles all that the member has, whether they run or not
+     */
+    public Optional<String> refusalOfLocks(Set<String> flags, List<BundleName> bundles) {
+        List<ChoiceSubject> subjects = Stream.of(Stream.of(ChoiceSubject.ENGINE), flags.stream().map(ChoiceSubject::setting),
+                bundles.stream().map(BundleName::text).map(ChoiceSubject::state)).flatMap(kind -> kind).toList();
+        return locked.stream().sorted().filter(word -> !word.startsWith(FUTURE) && subjects.stream().noneMatch(subject -> covers(word, subject))).findFirst()
+                .map(word -> "--" + LOCK_FLAG + " has " + word + ", which is neither a flag nor a bundle of this member, and so locks nothing. Correct it, or "
+                        + "write " + FUTURE + word + " for a flag or bundle that a rollout may bring");
     }
 }

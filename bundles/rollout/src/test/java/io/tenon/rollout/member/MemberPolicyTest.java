@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Flags;
+import io.tenon.api.deploy.BundleName;
 import io.tenon.rollout.peer.RolloutFlagCheck;
 import io.tenon.rollout.record.ChoiceSubject;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -79,5 +81,22 @@ class MemberPolicyTest {
     void mistypedListOfLocksIsRefused() {
         assertEquals(Set.of("log-level", "audit"), MemberPolicy.locks(Flags.parse(Map.of("tenon-rollout-locked", "--log-level, audit"))));
         assertThrows(BadFlagException.class, () -> new RolloutFlagCheck().check(Flags.parse(Map.of("tenon-rollout-locked", "log-level audit"))));
+    }
+
+    private static Optional<String> refusalOfLocks(String words) {
+        return new MemberPolicy(MemberPolicy.locks(Flags.parse(Map.of("tenon-rollout-locked", words))), true)
+                .refusalOfLocks(Set.of("log-level", "tenon-protect"), List.of(new BundleName("api-v2", "io.tenon.edge.v2", "api-v2")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"log-levle", "protect", "io.tenon.edge.v2", "engine", "notes"})
+    void lockThatLocksNothingIsRefused(String word) {
+        assertTrue(refusalOfLocks("log-level," + word).orElseThrow().contains("write future:" + word));
+    }
+
+    @Test
+    void lockOfAFutureBundleIsAcceptedAndHolds() {
+        assertEquals(Optional.empty(), refusalOfLocks("--log-level,api-v2,api,storage,future:notes"));
+        assertTrue(new MemberPolicy(Set.of("future:notes"), true).refusal(ChoiceSubject.jar("notes"), JAR).isPresent());
     }
 }

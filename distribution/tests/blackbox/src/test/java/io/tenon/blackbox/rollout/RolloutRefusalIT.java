@@ -61,6 +61,19 @@ class RolloutRefusalIT {
     }
 
     @Test
+    void misspelledLockIsRefusedLiveAndAtAStart() {
+        Path data = folder.resolve("data");
+        try (TenonServer server = TenonServer.start(data, "--tenon-rollout-locked=audit,future:notes")) {
+            CommandResult refused = server.shell().run("config set tenon-rollout-locked log-levle");
+            assertTrue(refused.exitCode() == 1 && refused.output().contains("locks nothing"), refused::toString);
+            assertEquals("audit,future:notes", RolloutCluster.setting(server, "tenon-rollout-locked"));
+            server.shell().run("rollout status").ok();
+        }
+        String log = TenonServer.logOfFailedStart(data, "--tenon-rollout-locked=log-levle");
+        assertTrue(log.contains("write future:log-levle"), log);
+    }
+
+    @Test
     void badValuesAndUntrustedJarsChangeNothing() throws IOException {
         try (RolloutCluster cluster = new RolloutCluster(folder, "m1")) {
             cluster.launch("m1");
