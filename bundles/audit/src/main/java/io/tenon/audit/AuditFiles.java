@@ -22,6 +22,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * Appends lines to the newest file of the audit log, begins the next file, and deletes the oldest ones. After an error the owner calls {@link #close}, and the
@@ -38,8 +39,7 @@ final class AuditFiles {
 
     private final AuditFolder folder;
     private final AuditLines lines;
-    private final long maxTotalBytes;
-    private final long maxFileBytes;
+    private final LongSupplier maxTotalBytes;
     private final Disk disk;
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     private Optional<FileChannel> lock = Optional.empty();
@@ -47,6 +47,8 @@ final class AuditFiles {
     /** The number of the newest file. It never decreases, even if an operator deletes all files. */
     private long number;
     private long sizeBytes;
+    /** The limit of the newest file. */
+    private long maxFileBytes;
     private boolean unsynced;
     /** Empty until the files have been seen for the first time, or the previous writer has handed it over. */
     private Optional<Predecessor> predecessor = Optional.empty();
@@ -58,12 +60,11 @@ final class AuditFiles {
         void write(FileChannel file, ByteBuffer bytes) throws IOException;
     }
 
-    AuditFiles(AuditFolder folder, AuditLines lines, long maxTotalBytes, Disk disk) {
+    AuditFiles(AuditFolder folder, AuditLines lines, LongSupplier maxTotalBytes, Disk disk) {
         this.folder = folder;
         this.lines = lines;
         this.maxTotalBytes = maxTotalBytes;
         this.disk = disk;
-        maxFileBytes = Math.min(MAX_FILE_BYTES, maxTotalBytes / MIN_FILES);
     }
 
     /** Writes the lines, and removes each one that is completely written from the argument, also when it throws. They are durable after {@link #sync}. */
@@ -230,11 +231,13 @@ final class AuditFiles {
 
     /** Leaves room for the newest file to become full, so that the log never exceeds its limit. */
     private void deleteOldest() throws IOException {
+        long limitBytes = maxTotalBytes.getAsLong();
+        maxFileBytes = Math.min(MAX_FILE_BYTES, limitBytes / MIN_FILES);
         long totalBytes = Math.max(maxFileBytes, sizeBytes);
         for (Path file : folder.files().reversed()) {
             if (AuditFolder.numberOf(file) < number) {
                 totalBytes += Files.size(file);
-                if (totalBytes > maxTotalBytes) {
+                if (totalBytes > limitBytes) {
                     Files.deleteIfExists(file);
                 }
             }

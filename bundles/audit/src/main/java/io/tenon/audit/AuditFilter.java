@@ -10,6 +10,7 @@ import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.EndedCall;
 import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.RetentionWait;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.audit.AuditPolicy.Result;
@@ -73,7 +74,9 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
         this.clockNanos = clockNanos;
         strict = config.isOn("tenon-audit-strict");
         policy = new AuditPolicy(config.text(AuditPolicy.READS_FLAG));
-        writer = new AuditWriter(queue, lines, new AuditWriter.Output(AuditFolder.of(config), config.number("tenon-audit-max-bytes"), disk), clockNanos);
+        RetentionWait retentions = new RetentionWait(config, InstantSource.system());
+        LongSupplier maxBytes = () -> retentions.highest(each -> each.number("tenon-audit-max-bytes"));
+        writer = new AuditWriter(queue, lines, new AuditWriter.Output(AuditFolder.of(config), maxBytes, disk), clockNanos);
         thread = Thread.ofPlatform().name("tenon-audit").daemon().unstarted(writer::run);
     }
 

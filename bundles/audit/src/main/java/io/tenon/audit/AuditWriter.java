@@ -56,7 +56,7 @@ final class AuditWriter {
     private enum State { OPENING, WRITING, FAILING }
 
     /** Where the log is written, and how large it may become. */
-    record Output(AuditFolder folder, long maxBytes, AuditFiles.Disk disk) {
+    record Output(AuditFolder folder, LongSupplier maxBytes, AuditFiles.Disk disk) {
     }
 
     AuditWriter(AuditQueue queue, AuditLines lines, Output output, LongSupplier clockNanos) {

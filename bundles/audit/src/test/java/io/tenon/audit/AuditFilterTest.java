@@ -23,6 +23,7 @@ import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.RetentionWait;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.spi.call.FilterChain;
 import io.tenon.spi.state.Handover;
@@ -34,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -171,6 +173,19 @@ class AuditFilterTest {
         assertEquals(numbers(2_001 - revisions.size(), 2_001), revisions);
         assertEquals(folder().files().size(), values("format").size());
         assertTrue(Files.exists(foreign));
+    }
+
+    @Test
+    void limitThatWasLoweredTodayDeletesNothing() throws IOException {
+        Files.createDirectories(temporary.resolve(RetentionWait.FILE).getParent());
+        Map<String, String> lower = Map.of("data-dir", temporary.toString(), "tenon-audit-max-bytes", "1048576");
+        RetentionWait.record(config(Map.of("data-dir", temporary.toString())), config(lower), Instant.now());
+        AuditFilter filter = start(lower);
+        for (int revision = 1; revision < 2_001; revision += 50) {
+            record(filter, revision, revision + 50);
+            filter.writer().step();
+        }
+        assertEquals(numbers(1, 2_001), values("revision"));
     }
 
     @Test

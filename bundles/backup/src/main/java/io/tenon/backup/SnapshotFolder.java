@@ -59,6 +59,10 @@ final class SnapshotFolder {
     record Saved(Path file, Instant time) {
     }
 
+    /** This number of the newest snapshots up to a time. */
+    record Newest(long count, Instant until) {
+    }
+
     /** Fixes the state that a snapshot has. */
     interface Opener {
         DatabaseSnapshot open() throws IOException, InterruptedException;
@@ -200,13 +204,12 @@ final class SnapshotFolder {
         }
     }
 
-    /**
-     * Removes the oldest snapshots. Files from the future, which a wrong clock has named, are not counted: they would displace every new one.
-     *
-     * @param count how many stay, with the newest; positive
-     */
-    void keep(long count, Instant now) throws IOException {
-        for (Saved old : list().stream().filter(saved -> !saved.time.isAfter(now)).skip(count).toList()) {
+    /** Removes the snapshots that none of these selects. Files from the future, which a wrong clock has named, stay and displace none. */
+    void keep(List<Newest> kept, Instant now) throws IOException {
+        List<Saved> all = list();
+        Set<Saved> staying = kept.stream().flatMap(newest -> all.stream().filter(saved -> !saved.time.isAfter(newest.until)).limit(newest.count))
+                .collect(Collectors.toSet());
+        for (Saved old : all.stream().filter(saved -> !saved.time.isAfter(now) && !staying.contains(saved)).toList()) {
             Files.deleteIfExists(old.file);
         }
     }

@@ -7,10 +7,12 @@ import io.tenon.api.Slot;
 import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.RetentionWait;
 import io.tenon.api.maintenance.DatabaseSnapshot;
 import io.tenon.api.maintenance.Maintenance;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
+import io.tenon.backup.SnapshotFolder.Newest;
 import io.tenon.backup.SnapshotFolder.Saved;
 import io.tenon.backup.archive.FailureText;
 import java.io.IOException;
@@ -18,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +52,7 @@ public final class SnapshotSchedule implements MetricSource {
     private final Duration interval;
     /** False beside a continuous backup without a schedule, where the alert on the age of snapshots would fire. */
     private final boolean hasMetrics;
-    private final long keptCount;
+    private final RetentionWait retentions;
     private final SnapshotFolder folder;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread thread = Thread.ofPlatform().name("tenon-backup").daemon().unstarted(this::run);
@@ -67,7 +71,7 @@ public final class SnapshotSchedule implements MetricSource {
         RetentionWarnings.of(config).forEach(LOG::warn);
         interval = config.duration("tenon-snapshot-every");
         hasMetrics = interval.isPositive() || config.text("tenon-backup-url").isEmpty();
-        keptCount = config.number("tenon-snapshot-keep");
+        retentions = new RetentionWait(config, InstantSource.system());
         String named = config.text("tenon-snapshot-dir");
         Path path = named.isEmpty() ? config.dataDirectory().resolve("snapshots") : Path.of(named);
         boolean isPrivate = path.toAbsolutePath().normalize().startsWith(config.dataDirectory().toAbsolutePath().normalize());
@@ -209,13 +213,27 @@ public final class SnapshotSchedule implements MetricSource {
     /** A failure here is no reason to save another snapshot early. */
     private void removeOldest(Instant now) {
         try {
-            if (keptCount > 0) {
-                folder.keep(keptCount, now);
-            }
+            folder.keep(kept(retentions, now), now);
         } catch (IOException failure) {
             failures++;
             LOG.atWarn().addKeyValue("error", failure.toString()).log("cannot remove old scheduled snapshots");
         }
+    }
+
+    /** A shorter interval would displace the earlier snapshots within minutes, so those stay that the former schedule would still have. */
+    static List<Newest> kept(RetentionWait retentions, Instant now) {
+        List<Newest> kept = new ArrayList<>(List.of(new Newest(retentions.highest(SnapshotSchedule::keptCount), now)));
+        for (RetentionWait.Former former : retentions.former()) {
+            Duration every = former.config().duration("tenon-snapshot-every");
+            long displaced = every.isZero() ? 0 : Math.max(0, Duration.between(former.replaced(), now).dividedBy(every));
+            kept.add(new Newest(Math.max(0, keptCount(former.config()) - displaced), former.replaced()));
+        }
+        return kept;
+    }
+
+    private static long keptCount(NodeConfig config) {
+        long count = config.number("tenon-snapshot-keep");
+        return count == 0 ? Long.MAX_VALUE : count;
     }
 
     private void fail(Exception failure) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.RetentionWait;
 import io.tenon.api.maintenance.DatabaseSnapshot;
 import io.tenon.backup.archive.Recovery;
 import io.tenon.bolt.BoltSource;
@@ -74,6 +75,10 @@ class SnapshotFolderTest {
         return new SnapshotFolder(path, "default", Optional.of(new FolderMemory(disks.resolve(disk), "flags")), () -> false);
     }
 
+    private static void keep(SnapshotFolder folder, int count, Instant now) throws IOException {
+        folder.keep(List.of(new SnapshotFolder.Newest(count, now)), now);
+    }
+
     private List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
@@ -96,15 +101,34 @@ class SnapshotFolderTest {
         SnapshotFolder folder = folder("m");
         folder.save(SnapshotFolderTest::database, NOON);
         folder.save(SnapshotFolderTest::database, NOON.plusSeconds(1));
-        folder.keep(2, folder.save(SnapshotFolderTest::database, NOON.plusSeconds(2)).time());
+        keep(folder, 2, folder.save(SnapshotFolderTest::database, NOON.plusSeconds(2)).time());
         assertEquals(List.of("m-2-20260102T120000Z.db", "m-20260102T120001Z.db", "m-20260102T120002Z.db", "m-manual.db"), names());
+    }
+
+    /** Three hourly snapshots are followed by the change, and by five at intervals of a second. */
+    @ParameterizedTest
+    @CsvSource({"1s, 3, PT1M, 6", "1s, 3, PT2H, 4", "1s, 3, PT24H, 3", "1h, 1, PT5H, 3", "1h, 1, PT24H, 1"})
+    void shorterScheduleSparesSnapshotsOfTheFormerOne(String every, String count, Duration passed, int left) throws Exception {
+        Files.createDirectories(disks.resolve(RetentionWait.FILE).getParent());
+        NodeConfig shorter = schedule(every, count);
+        RetentionWait.record(schedule("1h", "3"), shorter, NOON);
+        for (int seconds : List.of(-7_200, -3_600, 0, 1, 2, 3, 4, 5)) {
+            Files.createFile(path.resolve("m-" + NOON.plusSeconds(seconds).toString().replaceAll("[-:]", "") + ".db"));
+        }
+        Instant now = NOON.plus(passed);
+        folder("m").keep(SnapshotSchedule.kept(new RetentionWait(shorter, () -> now), now), now);
+        assertEquals(left, names().size(), names().toString());
+    }
+
+    private NodeConfig schedule(String every, String count) {
+        return Flags.parse(Map.of("data-dir", disks.toString(), "tenon-snapshot-every", every, "tenon-snapshot-keep", count));
     }
 
     @Test
     void clustersWithOneNameKeepEachOthersFiles() throws Exception {
         Path first = sharedBy("one").save(SnapshotFolderTest::database, NOON).file();
         sharedBy("other").save(SnapshotFolderTest::database, NOON);
-        sharedBy("other").keep(1, sharedBy("other").save(SnapshotFolderTest::database, NOON.plusSeconds(5)).time());
+        keep(sharedBy("other"), 1, sharedBy("other").save(SnapshotFolderTest::database, NOON.plusSeconds(5)).time());
         assertEquals(List.of("default-20260102T120000Z.db", "default-20260102T120005Z.db"), names());
         assertEquals(List.of(new SnapshotFolder.Saved(first, NOON)), sharedBy("one").list());
     }
@@ -113,7 +137,7 @@ class SnapshotFolderTest {
     void copiedDiskKeepsTheFilesOfItsOriginal() throws Exception {
         sharedBy("one").save(SnapshotFolderTest::database, NOON);
         Files.copy(disks.resolve("one/snapshots"), Files.createDirectory(disks.resolve("copy")).resolve("snapshots"));
-        sharedBy("copy").keep(1, sharedBy("copy").save(SnapshotFolderTest::database, NOON.plusSeconds(5)).time());
+        keep(sharedBy("copy"), 1, sharedBy("copy").save(SnapshotFolderTest::database, NOON.plusSeconds(5)).time());
         assertEquals(List.of("default-20260102T120000Z.db", "default-20260102T120005Z.db"), names());
     }
 
@@ -136,7 +160,7 @@ class SnapshotFolderTest {
     void newAddressKeepsTheRecordOnlyInTheSameList(String host, String peers, String laterHost, String laterPeers, int files) throws Exception {
         advertising(host, peers).save(SnapshotFolderTest::database, NOON);
         SnapshotFolder later = advertising(laterHost, laterPeers);
-        later.keep(1, later.save(SnapshotFolderTest::database, NOON.plusSeconds(5)).time());
+        keep(later, 1, later.save(SnapshotFolderTest::database, NOON.plusSeconds(5)).time());
         assertEquals(files, names().size());
     }
 
@@ -160,7 +184,7 @@ class SnapshotFolderTest {
     void snapshotsFromTheFutureDisplaceNone() throws Exception {
         SnapshotFolder folder = folder("m");
         folder.save(SnapshotFolderTest::database, NOON.plus(Duration.ofDays(365)));
-        folder.keep(1, folder.save(SnapshotFolderTest::database, NOON.plusMillis(500)).time());
+        keep(folder, 1, folder.save(SnapshotFolderTest::database, NOON.plusMillis(500)).time());
         assertEquals(List.of("m-20260102T120000Z.db", "m-20270102T120000Z.db"), names());
     }
 

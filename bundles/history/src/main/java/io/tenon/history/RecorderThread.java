@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -24,10 +25,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongPredicate;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,8 +43,6 @@ final class RecorderThread {
     private static final long LONGEST_PAUSE_MILLIS = 500;
     /** The keyspace tells news once a second, and times have no fractions. */
     private static final long LATEST_NEWS_SECONDS = 2;
-    private static final long USUAL_QUOTA_BYTES = 2L << 30;
-    private static final int BIN_PART_OF_QUOTA = 20;
     private static final int EARLIER_PART_OF_BIN = 4;
     private static final int CHANGES_PART_OF_BIN = 2;
 
@@ -116,23 +113,13 @@ final class RecorderThread {
         Path folder = folder(config);
         Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         RecycleBinWarnings.of(config).forEach(LOG::warn);
-        long asked = config.number("tenon-recycle-bin-bytes");
-        Duration age = config.duration("tenon-recycle-bin-age");
-        // A quota that is lowered by mistake must not empty the bin.
-        AtomicLong highestQuota = new AtomicLong(quotaBytes(config));
-        LongSupplier binBytes = () -> age.isZero() ? 0 : asked > 0 ? asked : highestQuota.accumulateAndGet(quotaBytes(config), Math::max) / BIN_PART_OF_QUOTA;
-        RecycleBin bin = RecycleBin.open(folder.resolve("bin"), () -> new RecycleBin.Limits(binBytes.getAsLong(), age));
-        var earlier = new EarlierVersions(interpretation, RecycleBin.open(folder.resolve("earlier"),
-                () -> new RecycleBin.Limits(binBytes.getAsLong() / EARLIER_PART_OF_BIN, age)),
-                RecycleBin.open(folder.resolve("changes"), () -> new RecycleBin.Limits(binBytes.getAsLong() / CHANGES_PART_OF_BIN, age)));
+        BinLimits limits = new BinLimits(config, InstantSource.system());
+        RecycleBin bin = RecycleBin.open(folder.resolve("bin"), () -> limits.part(1));
+        var earlier = new EarlierVersions(interpretation, RecycleBin.open(folder.resolve("earlier"), () -> limits.part(EARLIER_PART_OF_BIN)),
+                RecycleBin.open(folder.resolve("changes"), () -> limits.part(CHANGES_PART_OF_BIN)));
         RevisionTimes times = new RevisionTimes(folder, RevisionTimes.MOST_FILE_BYTES);
         var files = new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder));
         return new Opened(new DeletionRecorder(interpretation.history(), () -> leases(node), files, earlier), times, bin);
-    }
-
-    private static long quotaBytes(NodeConfig config) {
-        long quota = config.storage().quotaBytes();
-        return quota == Long.MAX_VALUE ? USUAL_QUOTA_BYTES : quota;
     }
 
     private static LongPredicate leases(NodeRequests node) {

@@ -67,6 +67,8 @@ public record BundleFlags(String bundle, List<Declared> flags, Map<Setting, Stri
         RESTARTS_WITH,
         /** Comma-separated flags of the bundle that cannot change while the node runs. */
         READ_AT_START,
+        /** Comma-separated flags of the bundle with which a lower value removes data sooner: see {@link RetentionWait}. */
+        RETENTIONS,
         /** Comma-separated flags that have an effect only on the leader. */
         LEADER_ONLY
     }

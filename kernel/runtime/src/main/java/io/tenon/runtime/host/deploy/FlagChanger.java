@@ -9,6 +9,7 @@ import io.tenon.api.config.BundleFlags.Setting;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.FlagTable;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.RetentionWait;
 import io.tenon.api.config.Secrets;
 import io.tenon.api.deploy.BundleChoices.SettingsEffect;
 import io.tenon.api.deploy.DeployOutcome;
@@ -21,6 +22,7 @@ import io.tenon.runtime.plan.ChosenFlags;
 import io.tenon.runtime.plan.Plan;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +83,7 @@ record FlagChanger(Supervisor supervisor, PlanState state, LiveFlagRegistry live
         }
         values.keySet().stream().filter(flag -> DeclaredFlags.isListed(Setting.LEADER_ONLY, flag) && health.isFollower())
                 .forEach(flag -> notes.add("only the leader uses --" + flag + ", and this member is a follower, so all members need it"));
+        notes.addAll(RetentionWait.notes(now, next));
         return new SettingsEffect(values, restarts, notes, unprotected);
     }
 
@@ -115,7 +118,8 @@ record FlagChanger(Supervisor supervisor, PlanState state, LiveFlagRegistry live
     DeployOutcome change(Choices stored, Choices temporary, Set<String> named) {
         long begunNanos = System.nanoTime();
         Plan was = state.plan();
-        Map<String, String> before = state.flags.inForce().flags();
+        NodeConfig former = state.flags.inForce();
+        Map<String, String> before = former.flags();
         boolean changesKept = !stored.equals(state.stored);
         Runnable goBack = state.choose(stored, temporary);
         Plan plan = state.plan();
@@ -129,6 +133,7 @@ record FlagChanger(Supervisor supervisor, PlanState state, LiveFlagRegistry live
             NodeConfig atNextStart = state.flags.chosen().with(stored).config();
             plan.bundles().values().stream().filter(entry -> changesKept && told.stream().anyMatch(flag -> DeclaredFlags.reads(entry.jar().name().text(), flag)))
                     .forEach(entry -> declaration(entry).ifPresent(declared -> supervisor.updater.checkFlags(entry.jar(), declared, atNextStart)));
+            RetentionWait.record(former, next, Instant.now());
             tell(told);
             for (Plan.Entry entry : plan.bundles().values().stream().filter(one -> needsRestart(one, changed)).toList()) {
                 BundleJar jar = supervisor.contents.current(entry.jar().symbolicName()).orElse(entry.jar());

@@ -12,6 +12,7 @@ import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.LiveFlag;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.RetentionWait;
 import io.tenon.api.deploy.BundleChoices;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.PlannedBundle.RunState;
@@ -24,6 +25,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -143,6 +145,16 @@ class FlagChangerTest extends BundleUpdaterFixture {
         assertEquals("--mail-server needs --mail-login; no flag was changed", choices.set(Map.of("mail-server", "secure"), KEPT).text());
         done(choices.set(Map.of("mail-server", "secure", "mail-login", "me"), KEPT));
         assertEquals("--mail-server needs --mail-login; no flag was changed", choices.reset("mail-login").text());
+    }
+
+    @Test
+    void shorterRetentionWaitsAlsoAfterAReset() throws IOException {
+        add("org.a", "1.0.0", "retentions = mail-keep\n[mail-keep]\nhelp = x\ntype = count\ndefault = 7\n");
+        done(choices.set(Map.of("mail-keep", "30"), KEPT));
+        assertTrue(choices.checkSettings(Map.of("mail-keep", "1")).notes().getFirst().startsWith("for a day, --mail-keep removes nothing"));
+        done(choices.reset("mail-keep"));
+        done(choices.set(Map.of("mail-keep", "1"), UNTIL_RESTART));
+        assertEquals(List.of("1", "7", "30"), new RetentionWait(config, InstantSource.system()).configs().map(each -> each.text("mail-keep")).toList());
     }
 
     @Test
