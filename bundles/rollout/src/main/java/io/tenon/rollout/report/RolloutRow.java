@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * A rollout as operators and their scripts see it. The names of the components are the fields of its JSON.
  *
  * @param started  in UTC
- * @param state    {@code running}, {@code paused}, {@code taking back}, {@code accepted}, {@code undone} or {@code failed}
+ * @param state    "running", "paused", "taking back", "accepted", "undone" or "failed"
  * @param undoes   the number of the rollout that this one reverses
  * @param trials   the last trial of each member, if it belongs to this rollout
  * @param pause    empty without {@code --pause}
