@@ -2,6 +2,7 @@ package io.tenon.backup;
 
 import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.backup.ChangeFeed.Backlog;
+import io.tenon.api.status.Problem;
 import io.tenon.backup.archive.BackupFile;
 import io.tenon.backup.archive.BackupStore;
 import io.tenon.backup.archive.FailureText;
@@ -11,6 +12,7 @@ import io.tenon.backup.rules.BackupSettings;
 import io.tenon.backup.rules.Lane;
 import io.tenon.backup.rules.Moment;
 import io.tenon.backup.rules.Outcome;
+import io.tenon.backup.rules.Restrictions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -55,6 +57,8 @@ public final class BackupDriver {
     private final AtomicLong uploadedBytes = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
     private final AtomicLong reports = new AtomicLong();
+    private volatile Restrictions restrictions = Restrictions.NONE;
+    private volatile boolean hasWritten;
     private volatile boolean isStopped;
     private volatile BiConsumer<Action, Outcome> trace = (_, _) -> { };
 
@@ -92,6 +96,7 @@ public final class BackupDriver {
         Optional<Backlog> backlog = member.feed().backlog();
         if (backlog.isPresent()) {
             machine = machine.or(() -> Optional.of(new BackupMachine(settings, start, backlog.get())));
+            machine.get().restrict(restrictions);
             machine.get().observe(surroundings.clocks().now(), backlog.get());
             machine.get().onCurrent(current.get());
             machine.get().lateUntil(lateRevision.get());
@@ -128,6 +133,9 @@ public final class BackupDriver {
             return ask(rules -> Optional.of(rules.idleTime(lane))).orElse(START_INTERVAL);
         }
         Outcome outcome = execute(action.get());
+        if (outcome instanceof Outcome.Uploaded || action.get() instanceof Action.Begin && outcome instanceof Outcome.Joined) {
+            hasWritten = true;
+        }
         trace.accept(action.get(), outcome);
         tell(rules -> {
             uploadNeedsEntries &= lane != Lane.CHANGES;
@@ -243,6 +251,11 @@ public final class BackupDriver {
         lateRevision.accumulateAndGet(revision, Math::max);
     }
 
+    /** Replaces the restrictions, of which a new driver has none. Never blocks. */
+    public void restrict(Restrictions next) {
+        restrictions = next;
+    }
+
     /** Saves a base. */
     public CompletionStage<BackupFile> save() {
         return request(saves, BackupMachine::requestBase);
@@ -269,6 +282,15 @@ public final class BackupDriver {
         return ask(rules -> Optional.of(rules.status(upkeep.activity()))).orElseGet(() -> new BackupStatus.Continuous(settings.url().toString(),
                 Optional.empty(), 0, List.of(), List.of(), Duration.ofNanos(surroundings.clocks().nanos().getAsLong() - start.nanos()), 0, Optional.empty(),
                 Optional.empty(), List.of()));
+    }
+
+    List<Problem> problems() {
+        return ask(rules -> Optional.of(rules.problems())).orElse(List.of());
+    }
+
+    /** True once this member has begun a timeline, or has uploaded changes. */
+    boolean hasWritten() {
+        return hasWritten;
     }
 
     long uploadedBytes() {

@@ -3,7 +3,6 @@ package io.tenon.backup;
 import io.tenon.api.backup.BackupUrl;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.backup.rules.BackupSettings;
-import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -11,7 +10,7 @@ import java.util.Optional;
  *
  * @param memory in the data directory, for what the member remembers and for temporary files
  */
-record BackupFlags(BackupSettings settings, Optional<Path> keyFile, FolderMemory memory) {
+record BackupFlags(BackupSettings settings, KeyFile keyFile, FolderMemory memory) {
 
     /** Empty without {@code --tenon-backup-url}. */
     static Optional<BackupFlags> of(NodeConfig config) {
@@ -19,11 +18,13 @@ record BackupFlags(BackupSettings settings, Optional<Path> keyFile, FolderMemory
         if (url.isEmpty()) {
             return Optional.empty();
         }
-        BackupSettings.Keep keep = new BackupSettings.Keep(config.duration("tenon-backup-keep"), config.duration("tenon-backup-keep-daily"),
+        BackupSettings settings = new BackupSettings(BackupUrl.parse(url), config.isOn("tenon-backup-allow-plain"), config.duration("tenon-backup-delay"),
+                keep(config), config.duration("tenon-backup-base-every"), config.duration("tenon-backup-verify-every"), BackupSettings.Tuning.DEFAULT);
+        return Optional.of(new BackupFlags(settings, KeyFile.of(config), FolderMemory.of(config)));
+    }
+
+    static BackupSettings.Keep keep(NodeConfig config) {
+        return new BackupSettings.Keep(config.duration("tenon-backup-keep"), config.duration("tenon-backup-keep-daily"),
                 config.duration("tenon-backup-keep-weekly"), config.duration("tenon-backup-keep-monthly"), config.duration("tenon-backup-keep-timelines"));
-        BackupSettings settings = new BackupSettings(BackupUrl.parse(url), config.isOn("tenon-backup-allow-plain"), config.duration("tenon-backup-delay"), keep,
-                config.duration("tenon-backup-base-every"), config.duration("tenon-backup-verify-every"), BackupSettings.Tuning.DEFAULT);
-        return Optional.of(new BackupFlags(settings, Optional.of(config.text("tenon-backup-key-file")).filter(file -> !file.isEmpty()).map(Path::of),
-                FolderMemory.of(config)));
     }
 }

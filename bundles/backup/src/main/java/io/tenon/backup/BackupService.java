@@ -6,14 +6,20 @@ import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.backup.Backups;
 import io.tenon.api.backup.ChangeFeed;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.config.RetentionWait;
 import io.tenon.api.history.KeyVersion;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
+import io.tenon.api.status.Problem;
+import io.tenon.api.status.ProblemSource;
 import io.tenon.backup.archive.Lineage;
 import io.tenon.backup.archive.RecoveredState;
 import io.tenon.backup.archive.RecoveryPoint;
+import io.tenon.backup.rules.BackupSettings;
+import io.tenon.backup.rules.MemberKeys;
+import io.tenon.backup.rules.Restrictions;
 import io.tenon.spi.backup.BackupTargetProvider;
 import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.history.HistoryKeeper;
@@ -23,6 +29,8 @@ import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Optional;
@@ -42,18 +50,21 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Runs the continuous backup, and offers it and the scheduled snapshots to the shell, the console and {@code history}. Thread-safe. */
-@Component(service = {Backups.class, HistoryArchive.class, MetricSource.class}, immediate = true)
-public final class BackupService implements Backups, HistoryArchive, HistoryKeeper, MetricSource {
+@Component(service = {Backups.class, HistoryArchive.class, MetricSource.class, ProblemSource.class}, immediate = true)
+public final class BackupService implements Backups, HistoryArchive, HistoryKeeper, MetricSource, ProblemSource {
     private static final String NOT_CONFIGURED = "this member has no continuous backup: start it with --tenon-backup-url";
     private static final String ADVICE = ". The member saves a new base if the current state is affected. The fault stays until the object is put back, "
             + "or --tenon-backup-keep has removed its time";
 
     private final SnapshotSchedule schedule;
     private final ChangeFeed feed;
+    private final KeyFile keyFile;
+    private final RetentionWait retentions;
     private final Optional<ContinuousBackup> continuous;
+    private final Optional<KeyQuestions> keyQuestions;
     /** A recovery takes about 50 MiB of the heap, so those of operators take turns. */
     private final Semaphore recoveries = new Semaphore(1, true);
-    private List<ServiceRegistration<?>> registrations = List.of();
+    private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
     @Reference(policyOption = ReferencePolicyOption.GREEDY)
     private volatile List<BackupTargetProvider> providers = List.of();
 
@@ -64,23 +75,35 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
         this.schedule = schedule;
         this.feed = feed;
         MemberState.DataDisk disk = () -> DiskSpace.of(config.dataDirectory()).usableBytes();
-        continuous = BackupFlags.of(config).map(flags -> new ContinuousBackup(flags, new MemberState(feed, proposals, keys, disk), () -> providers, peers));
+        retentions = new RetentionWait(config, InstantSource.system());
+        Optional<BackupFlags> configured = BackupFlags.of(config);
+        keyFile = configured.map(BackupFlags::keyFile).orElseGet(() -> KeyFile.of(config));
+        keyQuestions = configured.map(peers::keyQuestions);
+        continuous = configured.map(flags -> new ContinuousBackup(flags, new MemberState(feed, proposals, keys, disk), () -> providers, peers));
     }
 
     /** A keeper makes the keyspace check whether the member is behind, so there is none without a continuous backup. */
     @Activate
     void start(BundleContext bundles) {
-        if (continuous.isPresent()) {
-            registrations = List.of(bundles.registerService(HistoryKeeper.class, this, new Hashtable<>()),
-                    bundles.registerService(PeerEndpoint.class, new ReportEndpoint(continuous.get().driver()), new Hashtable<>()));
-            continuous.get().start();
+        if (!keyFile.id().equals(MemberKeys.NO_KEY)) {
+            registrations.add(bundles.registerService(PeerEndpoint.class, new TextEndpoint(KeyQuestions.PATH, _ -> Optional.of(keyFile.id())), new Hashtable<>()));
         }
+        continuous.ifPresent(backup -> {
+            registrations.add(bundles.registerService(HistoryKeeper.class, this, new Hashtable<>()));
+            registrations.add(bundles.registerService(PeerEndpoint.class, new TextEndpoint(PeerQuestions.PATH, backup.driver()::answer), new Hashtable<>()));
+            backup.start(this::restrictions);
+        });
+    }
+
+    private Restrictions restrictions() {
+        return new Restrictions(feed.backlog().flatMap(backlog -> keyQuestions.orElseThrow().poll(backlog.node().memberId(), System.nanoTime())),
+                retentions.former().stream().map(former -> BackupFlags.keep(former.config())).reduce(BackupSettings.Keep::longest));
     }
 
     @Deactivate
     void stop() {
         registrations.forEach(ServiceRegistration::unregister);
-        registrations = List.of();
+        registrations.clear();
         continuous.ifPresent(ContinuousBackup::close);
     }
 
@@ -110,6 +133,16 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
     @Override
     public void report(MetricSink sink) {
         continuous.ifPresent(backup -> backup.report(sink));
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return Stream.concat(continuous.stream().flatMap(backup -> backup.problems().stream()), schedule.problem().stream()).toList();
+    }
+
+    @Override
+    public Optional<String> pending() {
+        return continuous.flatMap(ContinuousBackup::pending);
     }
 
     @Override

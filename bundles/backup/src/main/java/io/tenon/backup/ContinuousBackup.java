@@ -3,12 +3,15 @@ package io.tenon.backup;
 import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.backup.ChangeFeed.Backlog;
 import io.tenon.api.metrics.MetricSink;
+import io.tenon.api.status.Problem;
 import io.tenon.backup.archive.Inventory;
 import io.tenon.backup.archive.Lineage;
 import io.tenon.backup.archive.Progress;
 import io.tenon.backup.archive.Timeline;
 import io.tenon.backup.rules.BackupMachine;
+import io.tenon.backup.rules.BackupSettings;
 import io.tenon.backup.rules.Lane;
+import io.tenon.backup.rules.Restrictions;
 import io.tenon.spi.backup.BackupTargetProvider;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,34 +25,47 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The threads of a {@link BackupDriver}, and its metrics. {@code tenon-backup-changes} and {@code tenon-backup-upkeep} run its lanes. They are never
- * interrupted, because they read the storage engine. {@code tenon-backup-probes} asks the leader and the peers, and the target cannot hold it up. Thread-safe.
+ * interrupted, because they read the storage engine. {@code tenon-backup-probes} asks the leader and the peers, and the target cannot hold it up.
+ * {@code tenon-backup-check} runs the {@link WriteCheck}. Thread-safe.
  */
 final class ContinuousBackup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackup.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration FAILURE_PAUSE = Duration.ofSeconds(10);
+    /** The bundle of the target may start after this one, which is no problem. */
+    private static final Duration PROVIDER_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration PROVIDER_INTERVAL = Duration.ofMillis(100);
 
+    private final long startNanos = System.nanoTime();
+    private final BackupSettings settings;
     private final Path folder;
     private final BackupMember member;
     private final TargetConnection connection;
     private final BackupDriver driver;
+    private final WriteCheck writeCheck;
     private final Map<Lane, Worker> lanes = Map.of(Lane.CHANGES, new Worker("tenon-backup-changes", () -> runLane(Lane.CHANGES)),
             Lane.UPKEEP, new Worker("tenon-backup-upkeep", () -> runLane(Lane.UPKEEP)));
     private final Worker probes = new Worker("tenon-backup-probes", this::runProbes);
+    private final Worker checks = new Worker("tenon-backup-check", this::runChecks);
     private final Map<Timeline.Name, Lineage.Searched> branches = new ConcurrentHashMap<>();
+    private volatile Supplier<Restrictions> restrictions = () -> Restrictions.UNKNOWN;
     private volatile boolean isStopped;
 
     ContinuousBackup(BackupFlags flags, BackupMember member, Supplier<List<BackupTargetProvider>> providers, Surroundings.Peers peers) {
         this.member = member;
+        settings = flags.settings();
         folder = flags.memory().folder();
         connection = new TargetConnection(flags, providers);
         driver = new BackupDriver(flags.settings(), member, new Surroundings(new Surroundings.Clocks(System::currentTimeMillis, System::nanoTime),
                 connection::store, peers, flags.memory(), folder, lane -> lanes.get(lane).wakeUps.release()));
+        driver.restrict(Restrictions.UNKNOWN);
+        writeCheck = new WriteCheck(driver, member, connection::store);
     }
 
     /** Returns the time until it is repeated. */
@@ -95,21 +111,35 @@ final class ContinuousBackup implements AutoCloseable {
         }
     }
 
-    void start() {
+    /** @param source is asked about once a second, on one thread */
+    void start(Supplier<Restrictions> source) {
+        restrictions = source;
         lanes.values().forEach(worker -> worker.thread.start());
         probes.thread.start();
+        checks.thread.start();
     }
 
     private void runLane(Lane lane) {
         try {
-            lanes.get(lane).repeat(() -> driver.step(lane), () -> lane == Lane.CHANGES ? driver.step(lane) : STOP_TIMEOUT);
+            lanes.get(lane).repeat(() -> awaitsProvider() ? PROVIDER_INTERVAL : driver.step(lane), () -> lane == Lane.CHANGES ? driver.step(lane) : STOP_TIMEOUT);
         } finally {
             driver.close(lane);
         }
     }
 
+    private boolean awaitsProvider() {
+        return System.nanoTime() - startNanos < PROVIDER_TIMEOUT.toNanos() && connection.provider().isEmpty();
+    }
+
     private void runProbes() {
-        probes.repeat(driver::probe, () -> STOP_TIMEOUT);
+        probes.repeat(() -> {
+            driver.restrict(restrictions.get());
+            return driver.probe();
+        }, () -> STOP_TIMEOUT);
+    }
+
+    private void runChecks() {
+        checks.repeat(writeCheck::step, () -> STOP_TIMEOUT);
     }
 
     BackupDriver driver() {
@@ -117,7 +147,20 @@ final class ContinuousBackup implements AutoCloseable {
     }
 
     BackupStatus.Continuous status() {
-        return driver.status();
+        return driver.status().withProblems(problems().stream().map(Problem::text).toList());
+    }
+
+    /** A failed upload says more than the failed check, so only one of them is listed. */
+    List<Problem> problems() {
+        List<Problem> problems = driver.problems();
+        return Stream.concat(problems.stream(), writeCheck.failure().map(settings::uploadProblem)
+                .filter(check -> problems.stream().noneMatch(known -> known.subject().equals(check.subject()))).stream()).toList();
+    }
+
+    /** Present until this member has written to the target, or has failed to. */
+    Optional<String> pending() {
+        return writeCheck.canWrite() || writeCheck.failure().isPresent() || driver.ask(BackupMachine::uploadProblem).isPresent() ? Optional.empty()
+                : Optional.of("the first upload to the backup");
     }
 
     /** Reads from the timeline of this member, and from those before its recoveries. */
@@ -169,6 +212,7 @@ final class ContinuousBackup implements AutoCloseable {
         isStopped = true;
         lanes.values().forEach(worker -> worker.wakeUps.release());
         probes.wakeUps.release();
+        checks.wakeUps.release();
         try {
             Thread uploads = lanes.get(Lane.CHANGES).thread;
             if (uploads.isAlive() && !uploads.join(STOP_TIMEOUT)) {

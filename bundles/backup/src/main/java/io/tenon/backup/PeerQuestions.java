@@ -48,6 +48,11 @@ public final class PeerQuestions implements Surroundings.Peers {
         this.feed = feed;
     }
 
+    /** Asks the same peers for their keys. */
+    KeyQuestions keyQuestions(BackupFlags flags) {
+        return new KeyQuestions(calls, book, flags.keyFile(), flags.memory());
+    }
+
     @Override
     public void ask(String question, Consumer<String> answers) {
         PeerBook.Page page = book.page();

@@ -12,6 +12,7 @@ import io.tenon.api.maintenance.DatabaseSnapshot;
 import io.tenon.api.maintenance.Maintenance;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
+import io.tenon.api.status.Problem;
 import io.tenon.backup.SnapshotFolder.Newest;
 import io.tenon.backup.SnapshotFolder.Saved;
 import io.tenon.backup.archive.FailureText;
@@ -50,7 +51,7 @@ public final class SnapshotSchedule implements MetricSource {
 
     private final Maintenance maintenance;
     private final Duration interval;
-    /** False beside a continuous backup without a schedule, where the alert on the age of snapshots would fire. */
+    /** False beside a continuous backup, or its key, without a schedule, where the alert on the age of snapshots would fire. */
     private final boolean hasMetrics;
     private final RetentionWait retentions;
     private final SnapshotFolder folder;
@@ -70,7 +71,7 @@ public final class SnapshotSchedule implements MetricSource {
         this.maintenance = maintenance;
         RetentionWarnings.of(config).forEach(LOG::warn);
         interval = config.duration("tenon-snapshot-every");
-        hasMetrics = interval.isPositive() || config.text("tenon-backup-url").isEmpty();
+        hasMetrics = interval.isPositive() || config.text("tenon-backup-url").isEmpty() && config.text(KeyFile.FLAG).isEmpty();
         retentions = new RetentionWait(config, InstantSource.system());
         String named = config.text("tenon-snapshot-dir");
         Path path = named.isEmpty() ? config.dataDirectory().resolve("snapshots") : Path.of(named);
@@ -137,6 +138,11 @@ public final class SnapshotSchedule implements MetricSource {
         } catch (IOException unreadable) {
             return Optional.of(new BackupStatus.Schedule(folder.path(), interval, List.of(), Optional.of(FailureText.of(unreadable))));
         }
+    }
+
+    /** Present from a failed snapshot until the next one is saved. Does not block. */
+    Optional<Problem> problem() {
+        return problem.map(reason -> new Problem(Problem.Kind.BACKUP, "snapshots in " + folder.path(), "cannot save a scheduled snapshot: " + reason));
     }
 
     /** Newest first; none without a schedule. A file that was removed since the listing has the length 0. */

@@ -1,6 +1,5 @@
 package io.tenon.backup;
 
-import io.tenon.backup.archive.BackupKey;
 import io.tenon.backup.archive.BackupStore;
 import io.tenon.backup.archive.FailureText;
 import io.tenon.spi.backup.BackupTarget;
@@ -13,7 +12,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens the target with the bundle that provides its scheme at the moment, and reads the key. Thread-safe. */
+/** Opens the target with the bundle that provides its scheme at the moment. Thread-safe. */
 final class TargetConnection implements BackupStore.TargetSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TargetConnection.class);
 
@@ -37,8 +36,7 @@ final class TargetConnection implements BackupStore.TargetSource, AutoCloseable 
     BackupStore store() throws IOException {
         synchronized (storeLock) {
             if (store.isEmpty()) {
-                Optional<BackupKey> key = flags.keyFile().isPresent() ? Optional.of(BackupKey.read(flags.keyFile().get())) : Optional.empty();
-                store = Optional.of(new BackupStore(this, key));
+                store = Optional.of(new BackupStore(this, flags.keyFile().key()));
             }
             if (isClosed) {
                 store.get().close();
@@ -52,14 +50,18 @@ final class TargetConnection implements BackupStore.TargetSource, AutoCloseable 
         if (isClosed) {
             throw new InterruptedIOException("the bundle backup has stopped");
         }
-        String scheme = flags.settings().url().getScheme();
-        BackupTargetProvider provider = providers.get().stream().filter(one -> one.scheme().equals(scheme)).findFirst().orElseThrow(() -> new IOException(
-                "no running bundle provides targets of the scheme " + scheme + "; backup-s3 provides s3, and backup-directory provides directories"));
+        BackupTargetProvider provider = provider().orElseThrow(() -> new IOException("no running bundle provides targets of the scheme "
+                + flags.settings().url().getScheme() + "; backup-s3 provides s3, and backup-directory provides directories"));
         if (opened.filter(now -> now.provider.equals(provider)).isEmpty()) {
             closeTarget();
             opened = Optional.of(new Opened(provider, provider.open(flags.settings().url())));
         }
         return opened.get().target;
+    }
+
+    /** Empty while no running bundle provides the scheme of the URL. */
+    Optional<BackupTargetProvider> provider() {
+        return providers.get().stream().filter(one -> one.scheme().equals(flags.settings().url().getScheme())).findFirst();
     }
 
     private synchronized void closeTarget() {

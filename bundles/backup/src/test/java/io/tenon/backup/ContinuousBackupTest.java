@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.Reply;
 import io.tenon.api.kv.KeyValues;
+import io.tenon.api.status.Problem;
 import io.tenon.backup.archive.BackupFile;
 import io.tenon.backup.archive.BackupStore;
 import io.tenon.backup.archive.Catalog;
@@ -12,6 +13,8 @@ import io.tenon.backup.archive.FileUpload;
 import io.tenon.backup.archive.ModelCluster;
 import io.tenon.backup.archive.Timeline;
 import io.tenon.backup.rules.BackupSettings;
+import io.tenon.backup.rules.MemberKeys;
+import io.tenon.backup.rules.Restrictions;
 import io.tenon.servers.Await;
 import io.tenon.testkit.state.ImmediateProposals;
 import io.tenon.wire.etcdserverpb.AlarmResponse;
@@ -21,7 +24,10 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -43,13 +49,15 @@ class ContinuousBackupTest {
     private BackupStore store;
     private BackupFlags flags;
     private ContinuousBackup backup;
+    private volatile Restrictions restrictions = Restrictions.NONE;
+    private volatile boolean hasProvider = true;
 
     @BeforeEach
     void openTarget() throws IOException {
         target = new WatchedTarget(folder.resolve("target"));
         store = new BackupStore(() -> target, Optional.empty());
         flags = new BackupFlags(new BackupSettings(target.url(), false, Duration.ofSeconds(2), BackupSettings.Keep.of(Duration.ofHours(1)), Duration.ofHours(1),
-                Duration.ZERO, BackupSettings.Tuning.DEFAULT), Optional.empty(), new FolderMemory(folder.resolve("member"), "flags"));
+                Duration.ZERO, BackupSettings.Tuning.DEFAULT), new KeyFile(Optional.empty()), new FolderMemory(folder.resolve("member"), "flags"));
     }
 
     @AfterEach
@@ -71,8 +79,8 @@ class ContinuousBackupTest {
             }
         };
         backup = new ContinuousBackup(flags, new MemberState(new ModelFeed(cluster, APPLIED), proposals, keys, freeBytes::get),
-                () -> List.of(target), (_, _) -> { });
-        backup.start();
+                () -> hasProvider ? List.of(target) : List.of(), (_, _) -> { });
+        backup.start(() -> restrictions);
     }
 
     private List<Long> bases(Timeline timeline) throws IOException {
@@ -84,6 +92,64 @@ class ContinuousBackupTest {
         startBackup(new ModelCluster(1, APPLIED, 1));
         Await.until("the base", () -> !backup.status().ranges().isEmpty());
         assertTrue(logged.getFirst().hasAlarm());
+    }
+
+    /** The backup closes its target. */
+    private void stopBackup() throws IOException {
+        backup.close();
+        target = new WatchedTarget(folder.resolve("target"));
+    }
+
+    private void awaitOutcome() {
+        Await.until("the first attempt", () -> backup.pending().isEmpty());
+    }
+
+    /** The member continues a timeline in which no change is missing, so it has nothing to upload. */
+    @Test
+    void idleMemberFindsOutThatItCannotWrite() throws IOException {
+        ModelCluster cluster = new ModelCluster(1, APPLIED, 1);
+        startBackup(cluster);
+        Await.until("the base", () -> !backup.status().ranges().isEmpty());
+        stopBackup();
+        target.afterEachPut(() -> {
+            throw new IllegalStateException("access denied");
+        });
+        startBackup(cluster);
+        awaitOutcome();
+        Problem problem = backup.problems().getFirst();
+        assertEquals("uploads to " + target.url(), problem.subject());
+        assertTrue(problem.text().contains("access denied"), problem.text());
+        assertEquals(List.of(problem.text()), backup.status().problems());
+        assertEquals(0, backup.driver().failures());
+
+        stopBackup();
+        startBackup(cluster);
+        awaitOutcome();
+        assertEquals(List.of(), backup.problems());
+    }
+
+    @Test
+    void lateBundleOfTheTargetIsNoProblem() {
+        hasProvider = false;
+        startBackup(new ModelCluster(1, APPLIED, 1));
+        Await.until("a second", () -> backup.status().lag().toSeconds() >= 1);
+        assertTrue(backup.pending().isPresent());
+        hasProvider = true;
+        awaitOutcome();
+        assertEquals(List.of(), backup.problems());
+    }
+
+    @Test
+    void nothingIsWrittenBeforeThePeersAreAsked() throws IOException {
+        restrictions = Restrictions.UNKNOWN;
+        startBackup(new ModelCluster(1, APPLIED, 1));
+        Await.until("a second", () -> backup.status().lag().toSeconds() >= 1);
+        assertTrue(backup.pending().isPresent());
+        restrictions = new Restrictions(Optional.of(new MemberKeys(MemberKeys.NO_KEY, new TreeMap<>(Map.of(2L, MemberKeys.UNTOLD)), new TreeSet<>())),
+                Optional.empty());
+        awaitOutcome();
+        assertEquals(List.of(Problem.Kind.BACKUP, Problem.Kind.BACKUP_KEYS), backup.problems().stream().map(Problem::kind).toList());
+        assertEquals(List.of(), store.timelines());
     }
 
     @Test

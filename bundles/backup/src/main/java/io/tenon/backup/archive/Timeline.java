@@ -14,9 +14,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One history of one cluster: a folder of the target. Names of files and parts are relative to it. Thread-safe; methods block. */
 public final class Timeline {
+    private static final Logger LOG = LoggerFactory.getLogger(Timeline.class);
     private static final int PARALLEL_DELETIONS = 8;
 
     private final BackupStore store;
@@ -151,6 +154,18 @@ public final class Timeline {
 
     Future<Boolean> put(String object, byte[] content) throws IOException {
         return store.put(fullName(object), content, space);
+    }
+
+    /** Stores an empty object, and deletes it. */
+    public void checkWrite(long member) throws IOException {
+        String object = "check-" + Long.toHexString(member);
+        BackupStore.await(put(object, new byte[0]));
+        try {
+            delete(List.of(object));
+        } catch (IOException refused) {
+            // Uploads need no deletion, and the retention reports its own failures.
+            LOG.info("an empty object stays in the target object={} error=\"{}\"", fullName(object), FailureText.of(refused));
+        }
     }
 
     /** Fails with a {@link BadObjectException} if the object is missing. */

@@ -2,6 +2,8 @@ package io.tenon.backup.rules;
 
 import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.backup.ChangeFeed.Backlog;
+import io.tenon.api.status.Problem;
+import io.tenon.api.status.Problem.Kind;
 import io.tenon.backup.archive.BackupFile;
 import io.tenon.backup.archive.Inventory;
 import io.tenon.backup.archive.Recovery;
@@ -47,6 +49,12 @@ public final class BackupMachine {
     /** @param backlog read after the feed has released the entries up to the {@link #head} */
     public void observe(Moment now, Backlog backlog) {
         facts.observe(now, backlog, uploads.head());
+    }
+
+    /** The member joins no timeline before the first call with keys. */
+    public void restrict(Restrictions next) {
+        next.keys().filter(_ -> !next.keys().equals(facts.restrictions().keys())).ifPresent(uploads::onKeys);
+        facts.restrict(next);
     }
 
     /** Empty if nothing is due, or an action of the lane still runs. */
@@ -116,6 +124,7 @@ public final class BackupMachine {
 
     /** @param report of a member that is known to have the same log */
     public void onReport(PeerReport report) {
+        facts.noteFormerKeep(report);
         Optional<PeerReport> before = facts.peers().add(report, facts.now());
         Optional<Head> head = uploads.head();
         if (head.isEmpty()) {
@@ -138,8 +147,9 @@ public final class BackupMachine {
         }
     }
 
-    /** The logs could not be compared, as after a snapshot in an idle cluster. The member believes nothing of the report, but lists when it has changed. */
+    /** The logs could not be compared, as after a snapshot in an idle cluster. A change of the report only causes a listing, or delays removals. */
     public void onUnprovenReport(PeerReport report) {
+        facts.noteFormerKeep(report);
         if (timeline().equals(Optional.of(report.timeline())) && unproven.add(report, facts.now()).filter(old -> old.edition() == report.edition()).isEmpty()) {
             upkeep.knowledge().ifPresent(known -> known.onNews(report));
         }
@@ -158,7 +168,8 @@ public final class BackupMachine {
     public Optional<PeerReport> report() {
         return uploads.head().map(head -> new PeerReport(facts.self(), head.timeline(), head.file(), head.runFromIndex(),
                 !uploads.retry().hasFailedOtherThanFull() && upkeep.isWorking(), head.inventory().map(Knowledge::edition).orElse(0),
-                head.inventory().map(known -> known.gaps().size()).orElse(0), facts.ages().text(facts.now())));
+                head.inventory().map(known -> known.gaps().size()).orElse(0),
+                facts.ages().text(facts.now()) + facts.restrictions().formerKeep().map(PeerReport::formerKeepLine).orElse("")));
     }
 
     /** An operator asks for a base. */
@@ -203,7 +214,11 @@ public final class BackupMachine {
 
     /** Why the last attempt to upload changes has failed. */
     public Optional<String> uploadProblem() {
-        return uploads.retry().problem().map(reason -> "cannot upload changes to the backup: " + reason + advice());
+        return failedUpload().map(Problem::text);
+    }
+
+    private Optional<Problem> failedUpload() {
+        return uploads.retry().problem().map(reason -> facts.settings().uploadProblem(reason + advice()));
     }
 
     private String advice() {
@@ -222,17 +237,26 @@ public final class BackupMachine {
                 + " was missing from the target at " + Recovery.text(loss.time().wall()) + ": it was removed, or a share is not mounted");
     }
 
+    /** All that needs the operator. */
+    public List<Problem> problems() {
+        String target = facts.settings().url().toString();
+        List<Problem> problems = new ArrayList<>(failedUpload().stream().toList());
+        facts.restrictions().keys().filter(MemberKeys::differ).ifPresent(keys -> problems.add(new Problem(Kind.BACKUP_KEYS, "keys", keys.difference())));
+        upkeep.problems().stream().filter(reason -> !uploads.retry().problem().equals(Optional.of(reason))).reduce((one, other) -> one + "; " + other)
+                .ifPresent(reasons -> problems.add(new Problem(Kind.BACKUP, "upkeep of " + target, "cannot maintain the backup: " + reasons)));
+        facts.cutOffTime().ifPresent(time -> problems.add(new Problem(Kind.BACKUP, "leader", "this member has not reached the leader since "
+                + Recovery.text(facts.now().minus(time).wall()) + ", so it cannot upload later changes")));
+        recentLoss().ifPresent(text -> problems.add(new Problem(Kind.BACKUP, "timeline in " + target, text)));
+        upkeep.verification().flatMap(BackupStatus.Verification::failure).ifPresent(_ -> problems.add(new Problem(Kind.BACKUP, "verification of " + target,
+                "the last verification of the backup has failed; 'backup verify' names the damaged objects")));
+        return problems;
+    }
+
     /** @param activity the progress of the action that runs */
     public BackupStatus.Continuous status(Optional<String> activity) {
-        List<String> problems = new ArrayList<>(uploadProblem().stream().toList());
-        upkeep.problems().stream().filter(reason -> !uploads.retry().problem().equals(Optional.of(reason)))
-                .forEach(reason -> problems.add("cannot maintain the backup: " + reason));
-        facts.cutOffTime().ifPresent(time -> problems.add("this member has not reached the leader since " + Recovery.text(facts.now().minus(time).wall())
-                + ", so it cannot upload later changes"));
-        recentLoss().ifPresent(problems::add);
         Optional<Inventory> inventory = inventory();
         return new BackupStatus.Continuous(facts.settings().url().toString(), inventory.flatMap(_ -> timeline()).map(Timeline.Name::toString),
                 head().map(BackupFile::member).orElse(0L), inventory.map(Inventory::ranges).orElse(List.of()), inventory.map(Inventory::gaps).orElse(List.of()),
-                lag(), inventory.map(Inventory::sizeBytes).orElse(0L), upkeep.verification(), activity, List.copyOf(problems));
+                lag(), inventory.map(Inventory::sizeBytes).orElse(0L), upkeep.verification(), activity, problems().stream().map(Problem::text).toList());
     }
 }

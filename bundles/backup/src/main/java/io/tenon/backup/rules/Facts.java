@@ -1,11 +1,13 @@
 package io.tenon.backup.rules;
 
 import io.tenon.api.backup.ChangeFeed.Backlog;
+import io.tenon.api.config.RetentionWait;
 import java.time.Duration;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** What both lanes of a machine know: the last observation of the member, its peers, the ages, and whether the target is full. */
 final class Facts {
@@ -17,6 +19,9 @@ final class Facts {
     private final Ages ages = new Ages();
     /** The {@link #floor} of recent heads, by their index. */
     private final NavigableMap<Long, Moment> floors = new TreeMap<>();
+    /** The last former retention that each peer has reported. A member that was replaced since the change does not know it otherwise. */
+    private final Map<Long, FormerKeep> formerKeeps = new TreeMap<>();
+    private Restrictions restrictions = Restrictions.UNKNOWN;
     private Moment now;
     private Backlog backlog;
     /** The member has applied all that was committed before this time. */
@@ -33,6 +38,9 @@ final class Facts {
     private record Waiting(Optional<Long> afterIndex, Moment since) {
     }
 
+    private record FormerKeep(BackupSettings.Keep keep, Moment heard) {
+    }
+
     Facts(BackupSettings settings, Moment start, Backlog backlog) {
         this.settings = settings;
         this.backlog = backlog;
@@ -46,6 +54,7 @@ final class Facts {
     void observe(Moment time, Backlog seen, Optional<Head> head) {
         now = time;
         backlog = seen;
+        formerKeeps.values().removeIf(former -> now.hasPassed(RetentionWait.LENGTH, former.heard));
         if (head.isEmpty()) {
             waiting = waiting.or(() -> Optional.of(new Waiting(Optional.empty(), now)));
             return;
@@ -100,8 +109,25 @@ final class Facts {
         return waiting.map(changes -> now.since(changes.since));
     }
 
+    /** With the longest retention that still applies. */
     BackupSettings settings() {
-        return settings;
+        if (restrictions.formerKeep().isEmpty() && formerKeeps.isEmpty()) {
+            return settings;
+        }
+        return settings.withKeep(Stream.concat(restrictions.formerKeep().stream(), formerKeeps.values().stream().map(FormerKeep::keep))
+                .reduce(settings.keep(), BackupSettings.Keep::longest));
+    }
+
+    void noteFormerKeep(PeerReport report) {
+        report.formerKeep().ifPresentOrElse(keep -> formerKeeps.put(report.member(), new FormerKeep(keep, now)), () -> formerKeeps.remove(report.member()));
+    }
+
+    Restrictions restrictions() {
+        return restrictions;
+    }
+
+    void restrict(Restrictions next) {
+        restrictions = next;
     }
 
     Moment now() {

@@ -47,7 +47,7 @@ public record TimelineChoice(BackupSettings settings, long clusterId, Outcome.Ex
     }
 
     /** @param isUsedByPeer whether another member of this cluster says that it is on a timeline */
-    Action.OfChanges choose(Predicate<Timeline.Name> isUsedByPeer) {
+    Action.OfChanges choose(Predicate<Timeline.Name> isUsedByPeer, MemberKeys keys) {
         Optional<Candidate> continued = continued(isUsedByPeer);
         // A cluster that was restored without its key flag may have another id, so no plain timeline begins beside any encrypted one.
         Optional<Timeline.Name> encrypted = Stream.concat(found.all().stream(), found.remembered().map(Remembered::timeline).stream())
@@ -56,8 +56,33 @@ public record TimelineChoice(BackupSettings settings, long clusterId, Outcome.Ex
             return new Action.Refuse("the timeline " + encrypted.get() + " is encrypted, and this member has no key: give it --tenon-backup-key-file, "
                     + "or --tenon-backup-allow-plain to upload without encryption");
         }
-        return continued.<Action.OfChanges>map(candidate -> new Action.Continue(candidate.timeline(), candidate.head()))
+        return refusal(keys).<Action.OfChanges>map(Action.Refuse::new)
+                .or(() -> continued.map(candidate -> new Action.Continue(candidate.timeline(), candidate.head())))
                 .orElseGet(() -> new Action.Begin(nextName()));
+    }
+
+    /**
+     * No backup begins while the keys differ ({@code keys-differ.txt}). One that the target already has goes on with encryption, because the keys also differ
+     * while the members restart with a new one ({@code key-changed.txt}).
+     */
+    private Optional<String> refusal(MemberKeys keys) {
+        if (!found.keyId().isEmpty()) {
+            boolean hasBackup = found.all().stream().anyMatch(name -> name.clusterId() == clusterId);
+            return Optional.of("the members have different keys").filter(_ -> keys.differ() && !hasBackup);
+        } else if (settings.allowsPlain()) {
+            return Optional.empty();
+        } else if (keys.hasPeerWithKey()) {
+            return Optional.of("another member has a key, and this member has none");
+        }
+        // A member that is down does not stop a cluster whose data is in a backup without encryption already (key-unknown.txt).
+        return keys.silent().stream().findFirst().filter(_ -> found.all().isEmpty() && found.remembered().isEmpty())
+                .map(member -> "member " + Long.toHexString(member) + " has not told whether it has a key: start or remove it, or set "
+                        + "--tenon-backup-allow-plain to upload without encryption");
+    }
+
+    /** True if the member would write the first object to the target, and a missing answer may forbid that. */
+    boolean dependsOnKeys(MemberKeys keys) {
+        return found.all().isEmpty() && !keys.areAllKnown() && !keys.differ();
     }
 
     /**

@@ -23,6 +23,7 @@ import java.util.function.Predicate;
  * Following  a listing shows files of another history                               Leaving
  * Following  a listed file has an index that this cluster had not committed         Leaving
  * Following  a listing shows missing files, or forbids plain text                   Examining
+ * Following  a peer has a key, and this member uploads plain text                   Examining
  * Following  an attempt to free space has ended, or rejoin() is called              Examining
  * Leaving    the files are withdrawn, or that still fails after WITHDRAWAL_TIMEOUT  Examining, which remembers the timeline that was left
  * </pre>
@@ -39,6 +40,8 @@ final class Uploads {
     private static final Duration MAX_REFUSAL_PAUSE = Duration.ofSeconds(20);
     private static final Duration MIN_REMOVAL_INTERVAL = Duration.ofSeconds(20);
     private static final Duration PEERS_TIMEOUT = Duration.ofSeconds(3);
+    /** Members that start together answer within this time. */
+    private static final Duration KEYS_TIMEOUT = Duration.ofSeconds(10);
     /** A target that refuses deletions must not keep the member from its new timeline. */
     private static final Duration WITHDRAWAL_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration CLAIM_INTERVAL = Duration.ofMillis(300);
@@ -130,6 +133,14 @@ final class Uploads {
         }
     }
 
+    /** The keys of the members have changed, which may forbid uploads or end a refusal. */
+    void onKeys(MemberKeys keys) {
+        retry.endPause();
+        if (keys.hasPeerWithKey() && head().filter(this::isGuarded).isPresent()) {
+            rejoin();
+        }
+    }
+
     /** A peer may still report a head that this member has removed ({@code removed-head-reported.txt}). */
     boolean mayHaveRemoved(BackupFile file) {
         return file.index() <= removedIndex;
@@ -170,10 +181,12 @@ final class Uploads {
 
     private Optional<Action.OfChanges> choose(TimelineChoice choice, Moment since) {
         Predicate<Timeline.Name> isUsedByPeer = name -> facts.peers().use(name, facts.now());
-        if (choice.dependsOnPeers(isUsedByPeer) && !facts.now().hasPassed(PEERS_TIMEOUT, since)) {
+        Optional<MemberKeys> keys = facts.restrictions().keys();
+        if (keys.isEmpty() || choice.dependsOnKeys(keys.get()) && !facts.now().hasPassed(KEYS_TIMEOUT, since)
+                || choice.dependsOnPeers(isUsedByPeer) && !facts.now().hasPassed(PEERS_TIMEOUT, since)) {
             return Optional.empty();
         }
-        Action.OfChanges action = choice.choose(isUsedByPeer);
+        Action.OfChanges action = choice.choose(isUsedByPeer, keys.get());
         return Optional.of(action instanceof Action.Begin(Timeline.Name name) ? new Action.Begin(withoutStaleClaim(name)) : action);
     }
 
@@ -337,6 +350,8 @@ final class Uploads {
         choice.lost().ifPresent(name -> loss = Optional.of(new Loss(name, facts.now())));
         phase = new Phase.Following(head);
         retry.onSuccess();
+        // They may have changed during the action.
+        facts.restrictions().keys().ifPresent(this::onKeys);
     }
 
     private void onLooked(Head head, Action.Look asked, Outcome.Looked found) {

@@ -22,6 +22,8 @@ import io.tenon.backup.archive.RecoveryPoint;
 import io.tenon.backup.archive.Timeline;
 import io.tenon.backup.rules.BackupSettings;
 import io.tenon.backup.rules.Lane;
+import io.tenon.backup.rules.MemberKeys;
+import io.tenon.backup.rules.Restrictions;
 import io.tenon.spi.backup.BackupTarget;
 import java.io.IOException;
 import java.net.URI;
@@ -37,6 +39,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /** Runs the commands of a scenario with the real drivers, on one thread and in virtual time. {@code scenarios/README.md} lists the commands. */
@@ -51,6 +54,8 @@ final class ScenarioWorld {
     private final Map<String, Map<String, String>> disks = new HashMap<>();
     private final Map<String, String> places = new HashMap<>();
     private final Map<String, Long> clockErrors = new HashMap<>();
+    /** The last answers of the members whose keys are compared; empty for one that has never answered. */
+    private final Map<String, Optional<String>> keyIds = new TreeMap<>();
     private final List<String> output = new ArrayList<>();
     /** A failure is shown once in each command. */
     private final List<String> shownFailures = new ArrayList<>();
@@ -63,6 +68,7 @@ final class ScenarioWorld {
         private final BackupStore store;
         private final Map<Lane, Long> nextStepMillis = new EnumMap<>(Map.of(Lane.CHANGES, 0L, Lane.UPKEEP, 0L));
         private long nextProbeMillis;
+        private Optional<BackupSettings.Keep> formerKeep = Optional.empty();
 
         Process(ScenarioMember member, BackupDriver driver, BackupStore store) {
             this.member = member;
@@ -108,6 +114,8 @@ final class ScenarioWorld {
         switch (command.words.getFirst()) {
             case "start" -> start(first);
             case "kill" -> processes.remove(first);
+            case "tell" -> keyIds.put(first, Optional.of(key().map(BackupKey::id).orElse(MemberKeys.NO_KEY)).filter(_ -> !command.words.contains("nothing")));
+            case "former" -> processes.get(first).formerKeep = Optional.of(settings().keep()).filter(_ -> !command.options.isEmpty());
             case "wipe" -> disks.remove(first);
             case "clone" -> copyCluster(first, command.words.get(2));
             case "clock" -> clockErrors.put(first, command.time("ahead", "0s").minus(command.time("behind", "0s")).toMillis());
@@ -200,8 +208,7 @@ final class ScenarioWorld {
                 () -> TimeUnit.MILLISECONDS.toNanos(nowMillis));
         boolean hasOwnClock = command.words.contains("s3");
         BackupTarget client = target.open(() -> Instant.ofEpochMilli(hasOwnClock ? FIRST_MILLIS + nowMillis : clocks.wallMillis().getAsLong()));
-        Optional<BackupKey> key = command.words.contains("key") ? Optional.of(BackupKey.read(Files.writeString(folder.resolve("key"), "ab".repeat(32))))
-                : Optional.empty();
+        Optional<BackupKey> key = key();
         BackupStore store = new BackupStore(() -> client, key, Runnable::run, settings.tuning().partBytes());
         ScenarioMember member = new ScenarioMember(log(name), new NodeIdentity(Long.parseLong(name.substring(1)), command.number("cluster-id", 1)),
                 () -> FIRST_MILLIS + nowMillis, trueMillis -> trueMillis + clockErrors.getOrDefault(name, 0L));
@@ -218,6 +225,20 @@ final class ScenarioWorld {
         processes.put(name, new Process(member, driver, store));
     }
 
+    private Optional<BackupKey> key() throws IOException {
+        return !command.words.contains("key") && !command.words.contains("other-key") ? Optional.empty()
+                : Optional.of(BackupKey.read(Files.writeString(folder.resolve("key"), (command.words.contains("key") ? "ab" : "cd").repeat(32))));
+    }
+
+    private MemberKeys keysSeenBy(String name, Process process) {
+        MemberKeys keys = new MemberKeys(process.store.keyId(), new TreeMap<>(), new TreeSet<>());
+        keyIds.entrySet().stream().filter(peer -> !peer.getKey().equals(name)).forEach(peer -> {
+            long id = Long.parseLong(peer.getKey().substring(1));
+            peer.getValue().ifPresentOrElse(keyId -> keys.peers().put(id, keyId), () -> keys.silent().add(id));
+        });
+        return keys;
+    }
+
     private record Disk(Map<String, String> texts, String place) implements Surroundings.Memory {
 
         @Override
@@ -232,6 +253,7 @@ final class ScenarioWorld {
     }
 
     private void pass(Duration time) throws InterruptedException {
+        processes.forEach((name, process) -> process.driver.restrict(new Restrictions(Optional.of(keysSeenBy(name, process)), process.formerKeep)));
         long endMillis = nowMillis + time.toMillis();
         long writeMillis = command.options.containsKey("every") ? nowMillis : Long.MAX_VALUE;
         while (nowMillis < endMillis) {

@@ -23,10 +23,14 @@ public record BackupStatus(Optional<Continuous> continuous, Optional<Schedule> s
      * @param gaps         oldest first, also one that follows the last range
      * @param lag          age of the oldest change that is not in the target; zero if there is none
      * @param activity     the base or verification that runs, with its progress
-     * @param problems     why the last upload, base or removal has failed, as long as no later one has succeeded
+     * @param problems     the texts of those in the member's list of problems
      */
     public record Continuous(String url, Optional<String> timeline, long uploader, List<Range> ranges, List<Gap> gaps, Duration lag, long sizeBytes,
                              Optional<Verification> verification, Optional<String> activity, List<String> problems) {
+
+        public Continuous withProblems(List<String> others) {
+            return new Continuous(url, timeline, uploader, ranges, gaps, lag, sizeBytes, verification, activity, others);
+        }
     }
 
     /** A revision, and the time at which the backup has seen it. */

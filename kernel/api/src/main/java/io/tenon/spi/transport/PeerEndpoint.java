@@ -11,6 +11,11 @@ import org.osgi.annotation.versioning.ConsumerType;
  */
 @ConsumerType
 public interface PeerEndpoint {
+    /**
+     * Every member answers a GET of this path with one line for each flag that is set and asks for a protection: its name, without the value. Before it can,
+     * the answer is 503, so 404 means a member of etcd or of a release before 0.5.0.
+     */
+    String PROTECTIONS_PATH = "/tenon/protections";
 
     /** Exact paths, or prefixes that end in {@code /}; the longest that matches wins. Fixed. */
     List<String> paths();

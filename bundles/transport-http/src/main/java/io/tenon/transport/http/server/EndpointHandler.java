@@ -49,6 +49,7 @@ public final class EndpointHandler extends Handler.Abstract {
     public EndpointHandler(RequestMemory memory) {
         this.memory = memory;
         known.addAll(OF_ETCD);
+        known.add(PeerEndpoint.PROTECTIONS_PATH);
     }
 
     /** Adds an endpoint; of two with the same path, the later one serves. */

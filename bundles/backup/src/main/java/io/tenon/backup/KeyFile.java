@@ -1,0 +1,63 @@
+package io.tenon.backup;
+
+import io.tenon.api.config.NodeConfig;
+import io.tenon.backup.archive.BackupKey;
+import io.tenon.backup.rules.MemberKeys;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The key of {@code --tenon-backup-key-file}. It is read only once, so the id that peers are told is that of the key in use. Thread-safe. */
+final class KeyFile {
+    static final String FLAG = "tenon-backup-key-file";
+    private static final Logger LOG = LoggerFactory.getLogger(KeyFile.class);
+
+    private final Optional<Path> file;
+    private final AtomicBoolean isReading = new AtomicBoolean();
+    private volatile Optional<BackupKey> key = Optional.empty();
+    private volatile String id;
+
+    KeyFile(Optional<Path> file) {
+        this.file = file;
+        id = file.isEmpty() ? MemberKeys.NO_KEY : MemberKeys.UNTOLD;
+    }
+
+    static KeyFile of(NodeConfig config) {
+        return new KeyFile(Optional.of(config.text(FLAG)).filter(file -> !file.isEmpty()).map(Path::of));
+    }
+
+    /**
+     * Empty without the flag. Blocks.
+     *
+     * @throws IOException the file cannot be used; the next call reads it again
+     */
+    synchronized Optional<BackupKey> key() throws IOException {
+        if (key.isEmpty() && file.isPresent()) {
+            key = Optional.of(BackupKey.read(file.get()));
+            id = key.orElseThrow().id();
+        }
+        return key;
+    }
+
+    /** As {@link MemberKeys} has it. Does not block: if the file has not been read, another thread reads it for a later call. */
+    String id() {
+        if (id.equals(MemberKeys.UNTOLD) && isReading.compareAndSet(false, true)) {
+            Thread.ofPlatform().daemon().name("tenon-backup-key").start(this::readForId);
+        }
+        return id;
+    }
+
+    private void readForId() {
+        try {
+            key();
+        } catch (IOException unusable) {
+            // A member that uploads reports this as a problem.
+            LOG.debug("the id of the backup's key is not known", unusable);
+        } finally {
+            isReading.set(false);
+        }
+    }
+}
