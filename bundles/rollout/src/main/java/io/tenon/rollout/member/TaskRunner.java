@@ -89,8 +89,13 @@ public final class TaskRunner {
             case MemberTask.Compare(var depth) ->
                     Optional.of(new MemberTask.Compared(depth == MemberTask.Depth.ROWS ? probe.verifyAndCompare() : probe.compare()));
             case MemberTask.Revert revert -> {
+                boolean hadSpace = probe.hadSpace();
                 probe.end();
-                yield Optional.of(audited("rollout revert", revert.subjects(), context, () -> applier.revert(revert, context.adopted, context.record)));
+                var reverted = audited("rollout revert", revert.subjects(), context, () -> applier.revert(revert, context.adopted, context.record));
+                if (hadSpace) {
+                    probe.disarmNoSpace();
+                }
+                yield Optional.of(reverted);
             }
             case MemberTask.Keep keep -> Optional.of(keep(keep, context));
             case MemberTask.Stop(String message) -> {

@@ -7,15 +7,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.SynchronousBundleListener;
 
 /**
- * Watches the bundles that a change has started or restarted. The faults of other bundles do not count: they would fail every rollout, also the one that
- * repairs something else. Thread-safe.
+ * Watches the bundles that a change has started or restarted. The list of problems lacks the faults of Tenon's own bundles, and cannot tell the fault of a
+ * new version from that of the old one. Thread-safe.
  */
 final class BundleObserver implements SynchronousBundleListener, BundleFaults.Recorder {
     /** With their names. */
@@ -44,18 +43,12 @@ final class BundleObserver implements SynchronousBundleListener, BundleFaults.Re
                 .map(entry -> "the bundle " + entry.getValue() + " no longer runs");
     }
 
-    /**
-     * The first fault of such a bundle.
-     *
-     * @param warnings of the member's recorders. Only they know to which added bundle an exception belongs, and they forget a bundle when it stops
-     */
-    Optional<String> fault(List<String> warnings) {
-        Stream<String> attributed = warnings.stream()
-                .filter(warning -> started.values().stream().anyMatch(name -> warning.startsWith("the bundle " + name + " has had ")));
-        return Optional.ofNullable(fault.get()).or(attributed::findFirst);
+    /** The first fault of such a bundle. */
+    Optional<String> fault() {
+        return Optional.ofNullable(fault.get());
     }
 
-    /** Also notes the faults of Tenon's own bundles. It names no bundle to the reporter, which is the work of the member's recorder. */
+    /** It names no bundle to the reporter, which is the work of the member's recorder. */
     @Override
     public Optional<String> record(BundleFaults.Kind kind, Optional<Class<?>> service, Throwable failure) {
         if (isJudging) {

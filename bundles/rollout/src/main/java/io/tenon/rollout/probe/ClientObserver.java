@@ -3,12 +3,12 @@ package io.tenon.rollout.probe;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.ThreadExecutorMap;
 import io.tenon.api.Refusal;
-import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
 import io.tenon.api.call.CallOutcome;
 import io.tenon.api.call.ClientCall;
 import io.tenon.api.call.ClientCall.Kind;
 import io.tenon.api.call.EndedCall;
+import io.tenon.api.call.KeyAccess;
 import io.tenon.spi.call.CallFilter;
 import io.tenon.spi.call.CallPermit;
 import java.time.Duration;
@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -46,17 +47,25 @@ final class ClientObserver {
     private final AtomicReferenceArray<OpenCall> open = new AtomicReferenceArray<>(MAX_OPEN_CALLS);
     private final AtomicInteger nextPlace = new AtomicInteger();
     private final Set<EventExecutor> eventLoops = ConcurrentHashMap.newKeySet();
+    private final Set<Shape> succeededBefore = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean hasPutPassed = new AtomicBoolean();
     private final AtomicReference<String> fault = new AtomicReference<>();
     /** Calls that arrived earlier have met the old version or the update itself. Empty until the change is in place. */
     private volatile Optional<Long> judgedFromNanos = Optional.empty();
+
+    /** Separates the calls that an existing problem refuses from others of their kind: during NOSPACE, a transaction succeeds only without a put. */
+    private record Shape(String operation, boolean puts) {
+        static Shape of(ClientCall call) {
+            return new Shape(call.operation(), call.keys().stream().anyMatch(access -> access.use() == KeyAccess.Use.PUT));
+        }
+    }
 
     /** The ends of the calls of one kind, since they were last judged. */
     private static final class Tally {
         final AtomicLong answered = new AtomicLong();
         final AtomicLong failed = new AtomicLong();
-        /** The calls with an ordinary error since the change, as long as none has succeeded. */
+        /** The calls with an ordinary error since the change, whose shape succeeded before it. */
         final AtomicLong refused = new AtomicLong();
-        volatile boolean succeededBefore;
         volatile boolean succeedsNow;
         volatile String lastRefusal = "";
         volatile String lastFailure = "";
@@ -109,11 +118,16 @@ final class ClientObserver {
             } else if (failed <= answered) {
                 tally.clear();
             }
-            if (tally.succeededBefore && !tally.succeedsNow && tally.refused.get() >= MIN_REFUSALS) {
+            if (!tally.succeedsNow && tally.refused.get() >= MIN_REFUSALS) {
                 found = Optional.of("calls of clients that succeeded before are all refused, such as " + tally.lastRefusal);
             }
         }
         return found;
+    }
+
+    /** True if a client's put has succeeded since the last call of this method. */
+    boolean takePassedPut() {
+        return hasPutPassed.getAndSet(false);
     }
 
     /** An election or a partition explains the failures so far. */
@@ -147,10 +161,14 @@ final class ClientObserver {
             case ANSWER -> {
                 tally.answered.incrementAndGet();
                 tally.lastAnswerNanos = ended.endedNanos();
-                refusal.filter(ordinary -> !ordinary.text().equals(Refusals.NO_SPACE.text())).ifPresentOrElse(ordinary -> {
-                    tally.lastRefusal = describe(ended.call(), ordinary);
+                Shape shape = Shape.of(ended.call());
+                if (refusal.isEmpty()) {
+                    tally.succeedsNow = true;
+                    hasPutPassed.compareAndSet(false, shape.puts);
+                } else if (succeededBefore.contains(shape)) {
+                    tally.lastRefusal = describe(ended.call(), refusal.get());
                     tally.refused.incrementAndGet();
-                }, () -> tally.succeedsNow = true);
+                }
             }
             case TRANSIENT -> {
                 tally.lastFailure = describe(ended.call(), refusal.orElseThrow());
@@ -225,7 +243,7 @@ final class ClientObserver {
             if (isJudged(ended.call())) {
                 count(ended);
             } else if (judgedFromNanos.isEmpty() && tallies.containsKey(ended.call().kind()) && ended.outcome().refusal().isEmpty()) {
-                tallies.get(ended.call().kind()).succeededBefore = true;
+                succeededBefore.add(Shape.of(ended.call()));
             }
         }
     }

@@ -11,6 +11,7 @@ import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
 import io.tenon.api.call.Client;
 import io.tenon.grpc.call.CallOrigin;
+import io.tenon.grpc.call.CertificateName;
 import io.tenon.grpc.call.EncodedMessages;
 import io.tenon.grpc.call.NodeCalls;
 import java.io.InputStream;
@@ -35,6 +36,7 @@ final class EdgeCall extends ServerCall<InputStream, InputStream> {
     private final Reply<Object> reply;
     private Listener<InputStream> listener = new Listener<>() {
     };
+    private Attributes attributes = ORIGIN;
     private boolean isRequested;
     private boolean isOver;
 
@@ -53,6 +55,12 @@ final class EdgeCall extends ServerCall<InputStream, InputStream> {
 
     void start(NodeCalls methods) {
         whileOpen(() -> methods.begin(this, new Metadata(), served -> listener = served));
+    }
+
+    /** Starts the call with this user logged in, as by a certificate. */
+    void startAs(String user, NodeCalls methods) {
+        attributes = ORIGIN.toBuilder().set(CertificateName.KEY, user).build();
+        start(methods);
     }
 
     /** Does nothing if the call is over. */
@@ -116,7 +124,7 @@ final class EdgeCall extends ServerCall<InputStream, InputStream> {
 
     @Override
     public Attributes getAttributes() {
-        return ORIGIN;
+        return attributes;
     }
 
     @Override

@@ -4,9 +4,14 @@ import io.netty.channel.DefaultEventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.tenon.api.ClientAddresses;
+import io.tenon.api.NodeTimeoutException;
+import io.tenon.api.RefusedException;
+import io.tenon.api.ReplyFuture;
 import io.tenon.api.Slot;
 import io.tenon.api.auth.Gate;
+import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.cluster.NodeIdentity;
+import io.tenon.api.config.NodeConfig;
 import io.tenon.api.contract.Contracts;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.lease.Leases;
@@ -23,6 +28,10 @@ import io.tenon.rollout.probe.OwnCalls.Call;
 import io.tenon.rollout.rules.DataComparison;
 import io.tenon.rollout.rules.ProbeResult;
 import io.tenon.spi.call.CallFilter;
+import io.tenon.wire.etcdserverpb.AlarmMember;
+import io.tenon.wire.etcdserverpb.AlarmRequest;
+import io.tenon.wire.etcdserverpb.AlarmResponse;
+import io.tenon.wire.etcdserverpb.AlarmType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Hashtable;
@@ -39,13 +48,17 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** How a member observes itself during a trial. Between trials it has no thread and no filter. Thread-safe, but one thread at a time probes. */
 @Component(service = MemberProbe.class)
 public final class MemberProbe {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberProbe.class);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
 
     private final BundleContext context;
+    private final Maintenance maintenance;
     private final OwnCalls calls;
     private final MemberReadiness readiness;
     private final DataComparator data;
@@ -53,7 +66,6 @@ public final class MemberProbe {
     private final List<NodeCalls> edges = new CopyOnWriteArrayList<>();
     private final List<ClientAddresses> ports = new CopyOnWriteArrayList<>();
     private final List<NodeIdentity> identities = new CopyOnWriteArrayList<>();
-    private final List<BundleFaults.Recorder> recorders = new CopyOnWriteArrayList<>();
     /** Guarded by this. */
     private Optional<Observation> running = Optional.empty();
 
@@ -63,30 +75,41 @@ public final class MemberProbe {
                        @Reference(target = Slot.TARGET) Gate gate, @Reference(target = Slot.TARGET) StatusBoard status,
                        @Reference(target = Slot.TARGET) LocalHealth health, @Reference(target = Slot.TARGET) EngineSwaps swaps,
                        @Reference(target = Slot.TARGET) Contracts contracts, @Reference(target = Slot.TARGET) Proposals proposals,
-                       @Reference(target = Slot.TARGET) StoreChecks checks) {
+                       @Reference(target = Slot.TARGET) StoreChecks checks, @Reference NodeConfig config) {
         this.context = context;
+        this.maintenance = maintenance;
         calls = new OwnCalls(keys, leases, watches, maintenance, gate);
-        readiness = new MemberReadiness(status, health, swaps, () -> !identities.isEmpty() && (edges.isEmpty() || !ports.isEmpty()));
+        readiness = new MemberReadiness(status, health, swaps, config, () -> !identities.isEmpty() && (edges.isEmpty() || !ports.isEmpty()));
         data = new DataComparator(contracts, proposals, checks, status);
     }
 
     /**
-     * Begins to watch the calls of clients and the bundles. It has to be called before the change is applied, to learn which bundles the change starts.
-     * Failures count only from the first {@link #probe} on. Idempotent.
+     * Learns which problems the member has, and which writes and HTTP probes pass, and begins to watch the calls of clients and the bundles. It has to be called
+     * before the change is applied. Failures count only from the first {@link #probe} on. Blocks.
      */
-    public void begin() {
-        observation();
+    public void begin() throws InterruptedException {
+        boolean hadSpace = readiness.ownNoSpace().isEmpty();
+        KnownProblems problems = KnownProblems.of(readiness.status(), System.nanoTime() + PROBE_TIMEOUT.toNanos());
+        HttpProbes http = HttpProbes.thatAnswer(readiness.config(), ports.stream().flatMap(open -> open.addresses().stream()).toList());
+        try (ProbedStore store = store(PROBE_TIMEOUT)) {
+            watch(new Baseline(problems, http, new WriteProbe(store, System.nanoTime() + PROBE_TIMEOUT.toNanos()), hadSpace));
+        }
+    }
+
+    private synchronized void watch(Baseline before) {
+        end();
+        running = Optional.of(new Observation(before));
     }
 
     private synchronized Observation observation() {
-        running = running.or(() -> Optional.of(new Observation()));
-        return running.get();
+        return running.orElseThrow(() -> new IllegalStateException("no trial is observed"));
     }
 
-    /**
-     * Checks that the member is ready, applies a log entry, and answers its own calls and those of its clients. Blocks for at most ten seconds. It
-     * {@linkplain #begin begins} to watch if that has not happened yet.
-     */
+    private ProbedStore store(Duration timeout) {
+        return new ProbedStore(calls, readiness, edges.stream().findFirst(), timeout);
+    }
+
+    /** Checks that the member is ready, answers its own calls and those of its clients, and is no worse than at the {@linkplain #begin beginning}. Blocks. */
     public ProbeResult probe() throws InterruptedException {
         return observation().probe();
     }
@@ -96,6 +119,27 @@ public final class MemberProbe {
     public synchronized void end() {
         running.ifPresent(Observation::close);
         running = Optional.empty();
+    }
+
+    /** True during a trial before which this member had not raised NOSPACE. */
+    public synchronized boolean hadSpace() {
+        return running.filter(observation -> observation.before.hadSpace).isPresent();
+    }
+
+    /** Disarms this member's alarm NOSPACE if its store fits the quota, because the alarm would outlast the change that has raised it. Blocks. */
+    public void disarmNoSpace() throws InterruptedException {
+        Optional<AlarmMember> alarm = readiness.ownNoSpace().filter(_ -> readiness.freeQuotaBytes() > 0);
+        if (alarm.isEmpty()) {
+            return;
+        }
+        AlarmRequest request = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.DEACTIVATE).setAlarm(AlarmType.NOSPACE)
+                .setMemberID(alarm.get().getMemberID()).build();
+        try {
+            ReplyFuture.<AlarmResponse>of(reply -> maintenance.alarm(request, NodeOwner.READER, reply));
+            LOG.info("the alarm that the trial of a rollout has raised is disarmed alarm=NOSPACE");
+        } catch (RefusedException | NodeTimeoutException failure) {
+            LOG.warn("the alarm that the trial of a rollout has raised stays; run etcdctl alarm disarm alarm=NOSPACE reason=\"{}\"", failure.getMessage());
+        }
     }
 
     /** Compares the hashes of all members. Blocks, for a time that grows with the store. It also works before clients are served. */
@@ -142,17 +186,13 @@ public final class MemberProbe {
         identities.remove(identity);
     }
 
-    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void bindRecorder(BundleFaults.Recorder recorder) {
-        recorders.add(recorder);
-    }
-
-    void unbindRecorder(BundleFaults.Recorder recorder) {
-        recorders.remove(recorder);
+    /** The member before the change. */
+    private record Baseline(KnownProblems problems, HttpProbes http, WriteProbe writes, boolean hadSpace) {
     }
 
     /** The state of one trial. */
     private final class Observation implements ProbeRound.Subject {
+        private final Baseline before;
         private final ClientObserver clients = new ClientObserver(System::nanoTime);
         private final BundleObserver bundles = new BundleObserver();
         /** The gRPC methods need a loop of Netty's. Its thread starts with the first call. */
@@ -165,7 +205,8 @@ public final class MemberProbe {
         /** The newest revision whose events a probe has received, or that existed before the trial. */
         private final AtomicLong watchedRevision = new AtomicLong(readiness.revision());
 
-        Observation() {
+        Observation(Baseline before) {
+            this.before = before;
             context.addBundleListener(bundles);
         }
 
@@ -181,7 +222,7 @@ public final class MemberProbe {
 
         @Override
         public Optional<String> fault() {
-            return readiness.corruption().or(() -> bundles.fault(recorders.stream().flatMap(recorder -> recorder.warnings().stream()).toList()));
+            return bundles.fault();
         }
 
         @Override
@@ -202,6 +243,20 @@ public final class MemberProbe {
             edges.forEach(edge -> begun.addAll(calls.ofEdge(edge, loop)));
             clients.eventLoops().forEach(clientLoop -> OwnCalls.ofEventLoop(clientLoop).ifPresent(begun::add));
             return begun;
+        }
+
+        @Override
+        public ProbeResult write(Duration timeout) throws InterruptedException {
+            try (ProbedStore store = store(timeout)) {
+                return before.writes.check(store);
+            }
+        }
+
+        @Override
+        public ProbeResult compare() {
+            ProbeResult problems = before.problems.compare(readiness.status());
+            return problems.kind() == ProbeResult.Kind.PROBLEM ? problems
+                    : before.http.failure().map(text -> new ProbeResult(ProbeResult.Kind.PROBLEM, text)).orElse(problems);
         }
 
         void close() {

@@ -7,6 +7,7 @@ import io.tenon.api.Refusal;
 import io.tenon.api.RefusedException;
 import io.tenon.api.Reply;
 import io.tenon.api.StatusCode;
+import io.tenon.api.auth.Demand;
 import io.tenon.api.auth.Gate;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.kv.RangeResult;
@@ -22,6 +23,7 @@ import io.tenon.wire.etcdserverpb.AlarmResponse;
 import io.tenon.wire.etcdserverpb.LeaseTimeToLiveRequest;
 import io.tenon.wire.etcdserverpb.LeaseTimeToLiveResponse;
 import io.tenon.wire.etcdserverpb.RangeRequest;
+import io.tenon.wire.etcdserverpb.TxnRequest;
 import io.tenon.wire.etcdserverpb.WatchCreateRequest;
 import io.tenon.wire.etcdserverpb.WatchRequest;
 import java.util.ArrayList;
@@ -34,16 +36,18 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * The calls that a member makes to itself. None changes a key, a revision or a hash, and all work during NOSPACE. They run on an event loop of the probe, so a
- * bundle that blocks its caller does not block the probe's caller.
+ * The calls that a member makes to itself. None changes a key, a revision or a hash. They run on an event loop of the probe, so a bundle that blocks its caller
+ * does not block the probe's caller.
  */
 record OwnCalls(KeyValues keys, Leases leases, Watches watches, Maintenance maintenance, Gate gate) {
     /** Whether it exists does not matter. */
-    private static final ByteString KEY = ByteString.copyFromUtf8("tenon-rollout-probe");
+    static final ByteString KEY = ByteString.copyFromUtf8("tenon-rollout-probe");
+    static final ByteString ALL_KEYS = ByteString.copyFrom(new byte[1]);
+    /** Every member checks the user of a write. This one exists and has all permissions while authentication is on. */
+    private static final String WRITER = "root";
     private static final RangeRequest LINEARIZABLE = RangeRequest.newBuilder().setKey(KEY).setKeysOnly(true).build();
     private static final RangeRequest SERIALIZABLE = LINEARIZABLE.toBuilder().setSerializable(true).build();
     private static final LeaseTimeToLiveRequest LEASE = LeaseTimeToLiveRequest.newBuilder().setID(1).build();
-    private static final ByteString ALL_KEYS = ByteString.copyFrom(new byte[1]);
     private static final WatchCreateRequest WATCH = WatchCreateRequest.newBuilder().setKey(KEY).build();
 
     /**
@@ -104,7 +108,30 @@ record OwnCalls(KeyValues keys, Leases leases, Watches watches, Maintenance main
         return new Call(begun.name, begun.answer, true);
     }
 
+    CompletableFuture<RangeResult> ofRange(RangeRequest range, Executor loop) {
+        return begin(loop, (reply, _) -> keys.range(range, new CallContext(loop, ""), reply));
+    }
+
+    /** Begins a transaction of the gRPC API. */
+    static CompletableFuture<Object> ofEdgeTxn(TxnRequest txn, NodeCalls methods, Executor loop) {
+        return begin(loop, (reply, answer) -> {
+            var call = new EdgeCall("KV/Txn", txn, loop, reply);
+            afterwards(answer, loop, call::cancel);
+            call.startAs(WRITER, methods);
+        });
+    }
+
+    /** Begins a transaction of the slot, which no filter sees. */
+    CompletableFuture<Object> ofTxn(TxnRequest txn, Executor loop) {
+        return begin(loop, (reply, _) -> gate.admit(new Demand.Identity(), new CallContext(loop, "").certified(WRITER),
+                reply.step(admission -> keys.txn(txn, admission.call(), reply.step(reply::accept)))));
+    }
+
     private static <T> Call begin(String name, Executor loop, BiConsumer<Reply<T>, CompletableFuture<?>> start) {
+        return new Call(name, begin(loop, start));
+    }
+
+    private static <T> CompletableFuture<T> begin(Executor loop, BiConsumer<Reply<T>, CompletableFuture<?>> start) {
         var answer = new CompletableFuture<T>();
         Reply<T> reply = Reply.<T>of(answer::complete, refusal -> answer.completeExceptionally(refusal.asException())).wantedWhile(() -> !answer.isDone());
         loop.execute(() -> {
@@ -116,7 +143,7 @@ record OwnCalls(KeyValues keys, Leases leases, Watches watches, Maintenance main
                 reply.refuse(Refusal.of(StatusCode.INTERNAL, bug.toString()));
             }
         });
-        return new Call(name, answer);
+        return answer;
     }
 
     private static void afterwards(CompletableFuture<?> answer, Executor loop, Runnable cleanUp) {

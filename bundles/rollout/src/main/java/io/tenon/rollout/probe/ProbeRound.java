@@ -1,6 +1,7 @@
 package io.tenon.rollout.probe;
 
 import io.tenon.api.Refusal;
+import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.rollout.probe.OwnCalls.Call;
 import io.tenon.rollout.rules.ProbeResult;
@@ -20,8 +21,10 @@ import java.util.function.Supplier;
  */
 record ProbeRound(Subject member, ClientObserver clients, long deadlineNanos) {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+    /** A write may take this much longer than twice the time of the other calls, which include a log entry. */
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(3);
 
-    /** The member on trial. No method blocks. */
+    /** The member on trial. Only the last two methods block. */
     interface Subject {
         /** A finding that no waiting cures. */
         Optional<String> fault();
@@ -29,6 +32,12 @@ record ProbeRound(Subject member, ClientObserver clients, long deadlineNanos) {
         Optional<String> obstacle();
 
         List<Call> beginCalls();
+
+        /** @param timeout of each write */
+        ProbeResult write(Duration timeout) throws InterruptedException;
+
+        /** Compares the problems and the HTTP probes with those before the change. */
+        ProbeResult compare();
     }
 
     ProbeResult run() throws InterruptedException {
@@ -42,14 +51,14 @@ record ProbeRound(Subject member, ClientObserver clients, long deadlineNanos) {
             }
             result = attempt();
         }
-        if (result.kind() == Kind.FAILED) {
-            return result;
+        if (result.kind() != Kind.HEALTHY) {
+            return unless(this::fault, result);
         }
         Optional<String> hanging = clients.hangingSince(startNanos);
         while (hanging.isPresent() && fault().isEmpty() && pause()) {
             hanging = clients.hangingSince(startNanos);
         }
-        return unless(this::fault, hanging.or(clients::takeFailures).map(text -> new ProbeResult(Kind.UNANSWERED, text)).orElse(ProbeResult.HEALTHY));
+        return unless(this::fault, hanging.or(clients::takeFailures).map(text -> new ProbeResult(Kind.UNANSWERED, text)).orElseGet(member::compare));
     }
 
     private Optional<String> fault() {
@@ -69,7 +78,19 @@ record ProbeRound(Subject member, ClientObserver clients, long deadlineNanos) {
         return true;
     }
 
+    /** The writes are judged only while the other calls are answered, so an election is not taken for a refusal. */
     private ProbeResult attempt() throws InterruptedException {
+        long startNanos = System.nanoTime();
+        ProbeResult result = call();
+        if (result.kind() != Kind.HEALTHY) {
+            return result;
+        }
+        ProbeResult written = member.write(WRITE_TIMEOUT.plusNanos(2 * (System.nanoTime() - startNanos)));
+        // A rule or a rate limit may hit the trial's writes, and let those of clients pass.
+        return clients.takePassedPut() && written.kind() == Kind.REFUSED ? ProbeResult.HEALTHY : written;
+    }
+
+    private ProbeResult call() throws InterruptedException {
         ProbeResult result = unless(this::fault, member.obstacle().map(text -> new ProbeResult(Kind.UNANSWERED, text)).orElse(ProbeResult.HEALTHY));
         List<Call> calls = result.kind() == Kind.HEALTHY ? member.beginCalls() : List.of();
         try {
@@ -93,7 +114,8 @@ record ProbeRound(Subject member, ClientObserver clients, long deadlineNanos) {
             Refusal refusal = failure.getCause() instanceof RefusedException refused ? refused.refusal() : Refusal.unknown(failure.getCause().toString());
             String text = call.name() + " has failed with \"" + refusal.text() + "\"";
             return switch (RefusalKind.of(refusal)) {
-                case ANSWER -> call.isOfClient() ? ProbeResult.HEALTHY : new ProbeResult(Kind.UNANSWERED, text);
+                case ANSWER -> call.isOfClient() ? ProbeResult.HEALTHY
+                        : new ProbeResult(refusal.equals(Refusals.TOO_MANY_REQUESTS) ? Kind.UNANSWERED : Kind.REFUSED, text);
                 case ABANDONED, TRANSIENT, UNEXPLAINED -> new ProbeResult(Kind.UNANSWERED, text);
                 case FAULT -> new ProbeResult(Kind.FAILED, text);
             };

@@ -7,6 +7,8 @@ import io.tenon.rollout.record.Rollout;
 import io.tenon.rollout.record.SavedState.TrialNote;
 import io.tenon.rollout.record.TrialReport;
 import io.tenon.rollout.record.TrialReport.Phase;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -20,7 +22,7 @@ import java.util.TreeMap;
  * CHECK      Check    HOLD if nothing would change; BASELINE if the change is risky; otherwise APPLY
  * BASELINE   Compare  APPLY. Without it, an older difference would be blamed on the change
  * APPLY      Apply    OBSERVE
- * OBSERVE    Probe    after the observation time: COMPARE if there was a baseline; otherwise HOLD
+ * OBSERVE    Probe    when it is healthy after the observation time: COMPARE if there was a baseline; otherwise HOLD
  * COMPARE    Compare  HOLD
  * HOLD       Probe    ENDED when the cluster has accepted the change
  * REVERT     Revert   RECHECK if there was a baseline; otherwise ENDED. STOP if it fails
@@ -34,16 +36,23 @@ final class MemberTrial {
     static final long PROBE_INTERVAL_MILLIS = 1_000;
     /** An election costs one or two answers. */
     static final int MAX_UNANSWERED = 3;
+    /** Clients may be refused meanwhile, so this only excuses a single probe. */
+    static final long REFUSAL_TIMEOUT_MILLIS = 2_000;
+    /** A problem that passes within this time is taken for a part of the change, such as a new connection. */
+    static final long PROBLEM_TIMEOUT_MILLIS = 10_000;
+    /** A longer time of observation extends it. */
+    static final long PENDING_TIMEOUT_MILLIS = 120_000;
     static final long RECHECK_INTERVAL_MILLIS = 5_000;
     /** How long a member that has to stop waits for the leader to read the reason. */
     static final long STOP_TIMEOUT_MILLIS = 5_000;
     /** How long the way back waits for a task that the change has blocked. */
     static final long BLOCKED_TIMEOUT_MILLIS = 120_000;
+    private static final String OBSERVED = "runs with the change";
     private static final String NOT_COMPARED = "its data could not be compared";
     private static final String WILL_STOP = "; if it still differs without the change, the member stops and has to be replaced";
     private static final String MAY_BE_MAJORITY = "; members that had the change may be wrong in the same way, so remove no member that never had it, and "
             + "save a snapshot of that one";
-    private static final String NO_WRITES = "no client wrote during its trial, so wrong writes could not be seen";
+    private static final String NO_WRITES = "no key changed during its trial, so wrongly stored data could not be seen";
 
     private enum Step { CHECK, BASELINE, APPLY, OBSERVE, COMPARE, HOLD, REVERT, RECHECK, STOP, ENDED }
 
@@ -51,6 +60,8 @@ final class MemberTrial {
     private final int attempt;
     private final SortedMap<ChoiceSubject, Optional<String>> change;
     private final long observeMillis;
+    /** When each kind of finding was first seen, since the last probe that was healthy or had no answer. */
+    private final Map<ProbeResult.Kind, Long> foundSinceMillis = new EnumMap<>(ProbeResult.Kind.class);
     private Step step;
     /** The step whose task runs. The result of a task counts only if the step has not changed meanwhile. */
     private Step working = Step.ENDED;
@@ -263,18 +274,47 @@ final class MemberTrial {
     private void observe(long nowMillis) {
         step = Step.OBSERVE;
         phase = Phase.OBSERVING;
-        text = "runs with the change";
+        text = OBSERVED;
         observedSinceMillis = nowMillis;
         unanswered = 0;
     }
 
     private void onProbed(ProbeResult probe, long nowMillis) {
         dueMillis = nowMillis + PROBE_INTERVAL_MILLIS;
-        if (probe.kind() == ProbeResult.Kind.FAILED || (probe.kind() == ProbeResult.Kind.UNANSWERED && ++unanswered >= MAX_UNANSWERED)) {
-            fail(probe.text());
-        } else if (probe.kind() == ProbeResult.Kind.UNANSWERED) {
-            observedSinceMillis = nowMillis;
-        } else if (step == Step.HOLD) {
+        long lastedMillis = nowMillis - foundSinceMillis.computeIfAbsent(probe.kind(), _ -> nowMillis);
+        switch (probe.kind()) {
+            case HEALTHY -> onHealthy(nowMillis);
+            case PENDING -> onPending(probe.text(), nowMillis);
+            case PROBLEM, REFUSED -> {
+                if (lastedMillis >= (probe.kind() == ProbeResult.Kind.REFUSED ? REFUSAL_TIMEOUT_MILLIS : PROBLEM_TIMEOUT_MILLIS)) {
+                    fail(probe.text());
+                }
+            }
+            case UNANSWERED -> {
+                foundSinceMillis.clear();
+                observedSinceMillis = nowMillis;
+                if (++unanswered >= MAX_UNANSWERED) {
+                    fail(probe.text());
+                }
+            }
+            case FAILED -> fail(probe.text());
+        }
+    }
+
+    private void onPending(String attempt, long nowMillis) {
+        long timeoutMillis = Math.max(observeMillis, PENDING_TIMEOUT_MILLIS);
+        if (step == Step.HOLD) {
+            onHealthy(nowMillis);
+        } else if (nowMillis - observedSinceMillis >= timeoutMillis) {
+            fail(attempt + " has not ended within " + timeoutMillis / 1000 + " s; a longer --observe gives it more time");
+        } else {
+            text = "waits for " + attempt;
+        }
+    }
+
+    private void onHealthy(long nowMillis) {
+        foundSinceMillis.clear();
+        if (step == Step.HOLD) {
             unanswered = 0;
         } else if (nowMillis - observedSinceMillis >= observeMillis && hasBaseline) {
             step = Step.COMPARE;
@@ -283,6 +323,8 @@ final class MemberTrial {
             unanswered = 0;
         } else if (nowMillis - observedSinceMillis >= observeMillis) {
             pass(impact.isRisky() ? NOT_COMPARED : "");
+        } else {
+            text = OBSERVED;
         }
     }
 

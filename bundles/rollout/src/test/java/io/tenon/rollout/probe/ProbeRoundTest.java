@@ -3,6 +3,7 @@ package io.tenon.rollout.probe;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.Reply;
@@ -11,6 +12,7 @@ import io.tenon.api.call.AdmittedCall;
 import io.tenon.api.call.CallOutcome;
 import io.tenon.api.call.Client;
 import io.tenon.api.call.ClientCall;
+import io.tenon.api.call.KeyAccess;
 import io.tenon.rollout.probe.OwnCalls.Call;
 import io.tenon.rollout.rules.ProbeResult;
 import io.tenon.rollout.rules.ProbeResult.Kind;
@@ -26,6 +28,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +44,8 @@ class ProbeRoundTest {
     /** The calls of the next attempts. Later attempts are answered. */
     private final Queue<Call> ownCalls = new ArrayDeque<>();
     private Optional<String> obstacle = Optional.empty();
+    private ProbeResult written = ProbeResult.HEALTHY;
+    private ProbeResult compared = ProbeResult.HEALTHY;
 
     @BeforeEach
     void addFilters() {
@@ -64,6 +69,16 @@ class ProbeRoundTest {
             public List<Call> beginCalls() {
                 return Optional.ofNullable(ownCalls.poll()).stream().toList();
             }
+
+            @Override
+            public ProbeResult write(Duration writeTimeout) {
+                return written;
+            }
+
+            @Override
+            public ProbeResult compare() {
+                return compared;
+            }
         }, clients, System.nanoTime() + timeout.toNanos()).run();
     }
 
@@ -84,6 +99,15 @@ class ProbeRoundTest {
 
     private AdmittedCall write() {
         return arrive(ClientCall.Kind.WRITE, OptionalLong.empty()).orElseThrow();
+    }
+
+    /** Unlike {@link #write}, it has a key to put. */
+    private AdmittedCall put() {
+        List<AdmittedCall> admitted = new ArrayList<>();
+        var key = new KeyAccess(KeyAccess.Use.PUT, OwnCalls.KEY, ByteString.EMPTY, 0, KeyAccess.Branch.ALWAYS);
+        chain.admit(new ClientCall(CLIENT, ClientCall.Kind.WRITE, "Put", List.of(key), "", 0, ++nowNanos, OptionalLong.empty()),
+                Reply.of(admitted::add, _ -> { }));
+        return admitted.getFirst();
     }
 
     private void endWrites(int count, CallOutcome outcome) {
@@ -136,7 +160,44 @@ class ProbeRoundTest {
         ownCalls.add(new Call("a read", refused(Refusals.USER_NAME_IS_EMPTY), true));
         assertEquals(ProbeResult.HEALTHY, probe());
         ownCalls.add(new Call("a read", refused(Refusals.USER_NAME_IS_EMPTY)));
+        assertEquals(Kind.REFUSED, probe(Duration.ofMinutes(5)).kind());
+        ownCalls.add(new Call("a read", refused(Refusals.TOO_MANY_REQUESTS)));
         assertEquals(Kind.UNANSWERED, probe().kind());
+    }
+
+    @Test
+    void refusedWriteCountsUnlessAClientsPutHasPassed() throws InterruptedException {
+        written = new ProbeResult(Kind.REFUSED, "never");
+        endWrites(1, CallOutcome.answered(1, 1));
+        assertEquals(written, probe(Duration.ofMinutes(5)));
+        put().end(CallOutcome.answered(1, 1));
+        assertEquals(ProbeResult.HEALTHY, probe());
+        assertEquals(written, probe());
+    }
+
+    @Test
+    void newProblemCountsAlthoughAllCallsPass() throws InterruptedException {
+        compared = new ProbeResult(Kind.PROBLEM, "no upload");
+        assertEquals(compared, probe());
+    }
+
+    @Test
+    void noSpaceCountsOnlyIfPutsSucceededBefore() {
+        List<Boolean> hasFailures = new ArrayList<>();
+        clients.filters().forEach(chain::remove);
+        for (Supplier<AdmittedCall> before : List.<Supplier<AdmittedCall>>of(this::write, this::put)) {
+            var fresh = new ClientObserver(() -> nowNanos);
+            List<CallFilter> filters = fresh.filters();
+            filters.forEach(chain::add);
+            before.get().end(CallOutcome.answered(0, 0));
+            fresh.beginJudging();
+            for (int call = 0; call < ClientObserver.MIN_REFUSALS; call++) {
+                put().end(CallOutcome.refused(Refusals.NO_SPACE));
+            }
+            hasFailures.add(fresh.takeFailures().isPresent());
+            filters.forEach(chain::remove);
+        }
+        assertEquals(List.of(false, true), hasFailures);
     }
 
     @Test

@@ -35,6 +35,8 @@ final class SimulatedRolloutMember {
     /** Raft works, but the member's questions get no answers. */
     boolean losesAnswers;
     boolean isTaskBlocked;
+    /** The result of a probe that no value or partition decides. */
+    ProbeResult finding = ProbeResult.HEALTHY;
 
     SavedState disk = SavedState.NONE;
     final Map<ChoiceSubject, String> kept = new HashMap<>();
@@ -107,7 +109,7 @@ final class SimulatedRolloutMember {
             }
             case MemberTask.Probe _ -> has(CRASHES) ? Optional.empty() : Optional.of(new MemberTask.Probed(
                     has(FAILS) ? new ProbeResult(ProbeResult.Kind.FAILED, "a call fails")
-                            : has(HANGS) || !hasQuorum ? new ProbeResult(ProbeResult.Kind.UNANSWERED, "no answer") : ProbeResult.HEALTHY));
+                            : has(HANGS) || !hasQuorum ? new ProbeResult(ProbeResult.Kind.UNANSWERED, "no answer") : finding));
             case MemberTask.Compare _ -> Optional.of(new MemberTask.Compared(!hasQuorum ? new DataComparison(DataComparison.Kind.UNKNOWN, "no answer")
                     : hasWrongData ? new DataComparison(DataComparison.Kind.DIFFERS, "another hash") : DataComparison.SAME));
             case MemberTask.Revert(var subjects, String formerEngine) -> {

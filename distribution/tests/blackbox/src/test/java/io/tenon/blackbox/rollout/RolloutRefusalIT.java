@@ -7,7 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.EtcdServer;
+import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.InitialCluster;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.blackbox.rollout.TroubleBundle.Mistake;
@@ -20,6 +24,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -98,6 +103,42 @@ class RolloutRefusalIT {
             cluster.assertFailed(cluster.run("m1", "set tenon-quotas=/a/=1keys" + NOW), "the bundle fairness, which is stopped");
             cluster.ok("m1", "apply " + Files.writeString(folder.resolve("quota.yaml"), "settings: {tenon-quotas: /a/=1keys}\nbundles: {fairness: running}\n") + NOW);
             assertEquals("/a/=1keys", cluster.setting("m1", "tenon-quotas"));
+            assertAlarmOfATrialIsDisarmed(cluster);
+        }
+    }
+
+    private static void assertAlarmOfATrialIsDisarmed(RolloutCluster cluster) {
+        CompletableFuture<CommandResult> command = cluster.begin("m1", "set quota-backend-bytes=1MiB --yes --observe 1h");
+        cluster.awaitObserved("m1");
+        try (EtcdClient client = new EtcdClient(cluster.server("m1"))) {
+            ByteString large = ByteString.copyFrom(new byte[1 << 20]);
+            assertEquals(Status.Code.RESOURCE_EXHAUSTED, client.put("large", large).code());
+            cluster.assertFailed(command.join(), "was taken back", "space exceeded");
+            assertEquals(Status.Code.OK, client.put("large", large).code());
+        }
+    }
+
+    /** No client writes during these trials, and authentication is on. */
+    @Test
+    void changeThatStopsWritesOrProbesIsTakenBack() throws Exception {
+        try (RolloutCluster cluster = new RolloutCluster(folder, "m1")) {
+            TenonServer server = cluster.launch("m1", "--bcrypt-cost=4");
+            cluster.awaitReady();
+            var etcdctl = new Etcdctl(server);
+            for (String command : List.of("put other 1", "put " + TroubleBundle.KEY + " 1", "user add root:secret", "auth enable")) {
+                etcdctl.run(command.split(" ", -1)).ok();
+            }
+            String[] read = {"--user=root:secret", "get", "", "--prefix", "--write-out=json"};
+            String before = etcdctl.run(read).ok();
+            RolloutJars jars = cluster.jars();
+
+            cluster.assertFailed(cluster.run("m1", "set max-txn-ops=0" + NOW), "would refuse the requests of clients");
+            cluster.assertFailed(cluster.run("m1", "deploy " + jars.trouble("1.0.0", Mistake.REFUSES_PUTS) + NOW), "refuses every put", "a planted rule");
+            cluster.assertFailed(cluster.run("m1", "deploy " + jars.trouble("1.0.1", Mistake.THROWS_AT_DELETES) + NOW), "was taken back", "a planted mistake");
+            cluster.assertFailed(cluster.run("m1", "set host-whitelist=other.example" + NOW), "GET /livez", "421");
+            cluster.ok("m1", "deploy " + jars.trouble("1.0.2", Mistake.ACCEPTS_ONLY_KEY) + NOW);
+            cluster.ok("m1", "set tenon-protect=" + TroubleBundle.KEY + " tenon-quotas=t=1keys" + NOW);
+            assertEquals(before, etcdctl.run(read).ok());
         }
     }
 

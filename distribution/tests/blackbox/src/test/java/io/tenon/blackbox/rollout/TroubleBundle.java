@@ -1,19 +1,25 @@
 package io.tenon.blackbox.rollout;
 
+import com.google.protobuf.MessageLite;
 import io.tenon.api.CallContext;
+import io.tenon.api.Refusal;
 import io.tenon.api.Reply;
 import io.tenon.api.call.ClientCall;
 import io.tenon.spi.call.CallFilter;
 import io.tenon.spi.call.CallPermit;
+import io.tenon.spi.kv.DeleteCheck;
 import io.tenon.spi.kv.WriteCheck;
 import io.tenon.wire.etcdserverpb.PutRequest;
+import io.tenon.wire.etcdserverpb.RequestOp;
+import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 
-/** The bundle {@code trouble}, which runs in a server. It passes its self-check, and makes its mistake only when a client writes {@link #KEY}. */
-public final class TroubleBundle implements BundleActivator, WriteCheck, CallFilter {
+/** The bundle {@code trouble}, which runs in a server. It passes its self-check, and makes most mistakes only at a write of {@link #KEY}. */
+public final class TroubleBundle implements BundleActivator, WriteCheck, DeleteCheck, CallFilter {
     static final String KEY = "trouble";
     /** Printed at each start, and followed by the mistake. */
     static final String STARTED = "the bundle trouble runs with ";
@@ -21,12 +27,13 @@ public final class TroubleBundle implements BundleActivator, WriteCheck, CallFil
     private volatile Mistake mistake = Mistake.NONE;
 
     /** Its manifest names one. */
-    enum Mistake { NONE, THROWS, NEVER_ANSWERS, BLOCKS_THREAD, ENDS_PROCESS }
+    enum Mistake { NONE, THROWS, NEVER_ANSWERS, BLOCKS_THREAD, ENDS_PROCESS, REFUSES_PUTS, THROWS_AT_DELETES, ACCEPTS_ONLY_KEY }
 
     @Override
     public void start(BundleContext context) {
         mistake = Mistake.valueOf(context.getBundle().getHeaders().get("Mistake"));
         context.registerService(WriteCheck.class, this, null);
+        context.registerService(DeleteCheck.class, this, null);
         context.registerService(CallFilter.class, this, null);
         System.out.println(STARTED + mistake);
     }
@@ -38,10 +45,20 @@ public final class TroubleBundle implements BundleActivator, WriteCheck, CallFil
 
     @Override
     public Optional<String> checkPut(PutRequest put, CallContext call) {
-        if (mistake == Mistake.THROWS && put.getKey().toStringUtf8().equals(KEY)) {
+        boolean isHit = put.getKey().toStringUtf8().equals(KEY);
+        if (mistake == Mistake.THROWS && isHit) {
             throw new IllegalStateException("a planted mistake");
         }
-        return Optional.empty();
+        return Optional.of("a planted rule").filter(_ -> mistake == Mistake.REFUSES_PUTS || (mistake == Mistake.ACCEPTS_ONLY_KEY && !isHit));
+    }
+
+    @Override
+    public boolean admits(MessageLite request, KeyCount keys, CallContext call, Consumer<Refusal> refuse) {
+        if (mistake == Mistake.THROWS_AT_DELETES && request instanceof TxnRequest txn
+                && txn.getFailureList().stream().anyMatch(RequestOp::hasRequestDeleteRange)) {
+            throw new IllegalStateException("a planted mistake");
+        }
+        return true;
     }
 
     @Override
