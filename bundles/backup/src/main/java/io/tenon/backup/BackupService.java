@@ -91,7 +91,7 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
         continuous.ifPresent(backup -> {
             registrations.add(bundles.registerService(HistoryKeeper.class, this, new Hashtable<>()));
             registrations.add(bundles.registerService(PeerEndpoint.class, new TextEndpoint(PeerQuestions.PATH, backup.driver()::answer), new Hashtable<>()));
-            backup.start(this::restrictions);
+            backup.start(this::restrictions, schedule::choices);
         });
     }
 

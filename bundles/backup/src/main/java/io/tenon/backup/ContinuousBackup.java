@@ -13,6 +13,7 @@ import io.tenon.backup.rules.BackupSettings;
 import io.tenon.backup.rules.Lane;
 import io.tenon.backup.rules.Restrictions;
 import io.tenon.spi.backup.BackupTargetProvider;
+import io.tenon.spi.backup.ChoiceSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +54,9 @@ final class ContinuousBackup implements AutoCloseable {
             Lane.UPKEEP, new Worker("tenon-backup-upkeep", () -> runLane(Lane.UPKEEP)));
     private final Worker probes = new Worker("tenon-backup-probes", this::runProbes);
     private final Worker checks = new Worker("tenon-backup-check", this::runChecks);
+    private final Worker choices = new Worker("tenon-backup-choices", this::runChoices);
+    private final ChoiceUploads choiceUploads;
+    private volatile ChoiceSource choiceSource = Optional::empty;
     private final Map<Timeline.Name, Lineage.Searched> branches = new ConcurrentHashMap<>();
     private volatile Supplier<Restrictions> restrictions = () -> Restrictions.UNKNOWN;
     private volatile boolean isStopped;
@@ -62,10 +66,13 @@ final class ContinuousBackup implements AutoCloseable {
         settings = flags.settings();
         folder = flags.memory().folder();
         connection = new TargetConnection(flags, providers);
-        driver = new BackupDriver(flags.settings(), member, new Surroundings(new Surroundings.Clocks(System::currentTimeMillis, System::nanoTime),
-                connection::store, peers, flags.memory(), folder, lane -> lanes.get(lane).wakeUps.release()));
+        var origin = new OriginCheck(flags);
+        var surroundings = new Surroundings(new Surroundings.Clocks(System::currentTimeMillis, System::nanoTime), () -> origin.require(connection.store()),
+                peers, flags.memory(), folder, lane -> lanes.get(lane).wakeUps.release());
+        driver = new BackupDriver(flags.settings(), member, surroundings);
         driver.restrict(Restrictions.UNKNOWN);
-        writeCheck = new WriteCheck(driver, member, connection::store);
+        writeCheck = new WriteCheck(driver, member, surroundings.store());
+        choiceUploads = new ChoiceUploads(member.feed(), surroundings);
     }
 
     /** Returns the time until it is repeated. */
@@ -112,8 +119,10 @@ final class ContinuousBackup implements AutoCloseable {
     }
 
     /** @param source is asked about once a second, on one thread */
-    void start(Supplier<Restrictions> source) {
+    void start(Supplier<Restrictions> source, ChoiceSource chosen) {
         restrictions = source;
+        choiceSource = chosen;
+        choices.thread.start();
         lanes.values().forEach(worker -> worker.thread.start());
         probes.thread.start();
         checks.thread.start();
@@ -142,6 +151,11 @@ final class ContinuousBackup implements AutoCloseable {
         checks.repeat(writeCheck::step, () -> STOP_TIMEOUT);
     }
 
+    private void runChoices() {
+        Step upload = () -> choiceUploads.step(choiceSource, driver.ask(rules -> rules.timeline().filter(_ -> rules.uploadProblem().isEmpty())));
+        choices.repeat(upload, upload);
+    }
+
     BackupDriver driver() {
         return driver;
     }
@@ -153,7 +167,7 @@ final class ContinuousBackup implements AutoCloseable {
     /** A failed upload says more than the failed check, so only one of them is listed. */
     List<Problem> problems() {
         List<Problem> problems = driver.problems();
-        return Stream.concat(problems.stream(), writeCheck.failure().map(settings::uploadProblem)
+        return Stream.concat(problems.stream(), writeCheck.failure().or(choiceUploads::failure).map(settings::uploadProblem)
                 .filter(check -> problems.stream().noneMatch(known -> known.subject().equals(check.subject()))).stream()).toList();
     }
 
@@ -213,9 +227,10 @@ final class ContinuousBackup implements AutoCloseable {
         lanes.values().forEach(worker -> worker.wakeUps.release());
         probes.wakeUps.release();
         checks.wakeUps.release();
+        choices.wakeUps.release();
         try {
             Thread uploads = lanes.get(Lane.CHANGES).thread;
-            if (uploads.isAlive() && !uploads.join(STOP_TIMEOUT)) {
+            if (uploads.isAlive() && !uploads.join(STOP_TIMEOUT) || choices.thread.isAlive() && !choices.thread.join(STOP_TIMEOUT)) {
                 LOG.warn("the last changes were not uploaded before the stop; the next start or another member uploads them");
             }
         } catch (InterruptedException interrupted) {

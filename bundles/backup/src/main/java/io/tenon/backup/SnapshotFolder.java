@@ -1,5 +1,6 @@
 package io.tenon.backup;
 
+import io.tenon.api.backup.ChoiceFiles;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.maintenance.DatabaseSnapshot;
 import io.tenon.api.maintenance.SnapshotTrailer;
@@ -210,6 +211,8 @@ final class SnapshotFolder {
         Set<Saved> staying = kept.stream().flatMap(newest -> all.stream().filter(saved -> !saved.time.isAfter(newest.until)).limit(newest.count))
                 .collect(Collectors.toSet());
         for (Saved old : all.stream().filter(saved -> !saved.time.isAfter(now) && !staying.contains(saved)).toList()) {
+            Files.deleteIfExists(ChoiceFiles.laterBeside(old.file));
+            Files.deleteIfExists(ChoiceFiles.beside(old.file));
             Files.deleteIfExists(old.file);
         }
     }

@@ -1,5 +1,6 @@
 package io.tenon.backup;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.ClientAddresses;
 import io.tenon.api.RefusedException;
 import io.tenon.api.ReplyFuture;
@@ -16,6 +17,7 @@ import io.tenon.api.status.Problem;
 import io.tenon.backup.SnapshotFolder.Newest;
 import io.tenon.backup.SnapshotFolder.Saved;
 import io.tenon.backup.archive.FailureText;
+import io.tenon.spi.backup.ChoiceSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +36,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +50,7 @@ public final class SnapshotSchedule implements MetricSource {
     /** Doubles with each failure, up to the interval: an attempt reads the whole state. */
     private static final Duration FIRST_RETRY_PAUSE = Duration.ofMinutes(1);
     private static final Duration SERVING_POLL = Duration.ofMillis(200);
+    private static final Duration CHOICES_POLL = Duration.ofMillis(500);
     private static final Duration LONGEST_STOP = Duration.ofMillis(500);
 
     private final Maintenance maintenance;
@@ -55,10 +59,13 @@ public final class SnapshotSchedule implements MetricSource {
     private final boolean hasMetrics;
     private final RetentionWait retentions;
     private final SnapshotFolder folder;
+    private final SnapshotChoices choices;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread thread = Thread.ofPlatform().name("tenon-backup").daemon().unstarted(this::run);
     @Reference
     private volatile List<ClientAddresses> openPorts = List.of();
+    @Reference(policyOption = ReferencePolicyOption.GREEDY)
+    private volatile List<ChoiceSource> choiceSources = List.of();
     private final SharedRequest<Path> requests = new SharedRequest<>();
     /** Released by a request and by the stop. */
     private final Semaphore wakeUps = new Semaphore(0);
@@ -77,6 +84,7 @@ public final class SnapshotSchedule implements MetricSource {
         Path path = named.isEmpty() ? config.dataDirectory().resolve("snapshots") : Path.of(named);
         boolean isPrivate = path.toAbsolutePath().normalize().startsWith(config.dataDirectory().toAbsolutePath().normalize());
         folder = new SnapshotFolder(path, config.name(), isPrivate ? Optional.empty() : Optional.of(FolderMemory.of(config)), this::isStopped);
+        choices = new SnapshotChoices(folder);
     }
 
     @Activate
@@ -111,11 +119,30 @@ public final class SnapshotSchedule implements MetricSource {
     /** Waits until the pause has passed or a snapshot is asked for. False after the stop. */
     private boolean awaitTurn(Duration pause) throws InterruptedException {
         long endNanos = System.nanoTime() + pause.toNanos();
-        boolean isWoken = true;
-        while (isWoken && !isStopped() && !requests.isAsked()) {
-            isWoken = wakeUps.tryAcquire(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        while (endNanos - System.nanoTime() > 0 && !isStopped() && !requests.isAsked()) {
+            Duration poll = followChoices();
+            var _ = wakeUps.tryAcquire(Math.min(poll.toNanos(), endNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
+        }
+        if (isStopped()) {
+            followChoices();
         }
         return !isStopped();
+    }
+
+    /** The cluster's choices; empty while this member knows none. Thread-safe. */
+    Optional<ByteString> choices() {
+        return choiceSources.stream().flatMap(source -> source.document().stream()).findFirst();
+    }
+
+    /** Returns the time until the next call. */
+    private Duration followChoices() {
+        try {
+            choices.follow(choices());
+            return CHOICES_POLL;
+        } catch (IOException failure) {
+            fail(failure);
+            return FIRST_RETRY_PAUSE;
+        }
     }
 
     /** Empty without a schedule. The next snapshot of the schedule comes one interval after this one. */
@@ -192,7 +219,9 @@ public final class SnapshotSchedule implements MetricSource {
         // An operator who lowers the number to free the disk cannot wait for a new snapshot.
         removeOldest(time);
         try {
+            Optional<ByteString> document = choices();
             Saved saved = folder.save(this::open, time);
+            choices.onSaved(saved.file(), document);
             newestEpochSeconds = time.getEpochSecond();
             problem = Optional.empty();
             LOG.atInfo().addKeyValue("path", saved.file().toString()).addKeyValue("bytes", Files.size(saved.file()))

@@ -3,12 +3,14 @@ package io.tenon.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.status.Problem;
 import io.tenon.backup.archive.BackupFile;
 import io.tenon.backup.archive.BackupStore;
 import io.tenon.backup.archive.Catalog;
+import io.tenon.backup.archive.ChoiceObjects;
 import io.tenon.backup.archive.FileUpload;
 import io.tenon.backup.archive.ModelCluster;
 import io.tenon.backup.archive.Timeline;
@@ -30,6 +32,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,6 +48,7 @@ class ContinuousBackupTest {
     private Path folder;
     private final AtomicLong freeBytes = new AtomicLong(Long.MAX_VALUE);
     private final List<InternalRaftRequest> logged = new CopyOnWriteArrayList<>();
+    private final AtomicReference<Optional<ByteString>> choices = new AtomicReference<>(Optional.empty());
     private WatchedTarget target;
     private BackupStore store;
     private BackupFlags flags;
@@ -80,7 +84,7 @@ class ContinuousBackupTest {
         };
         backup = new ContinuousBackup(flags, new MemberState(new ModelFeed(cluster, APPLIED), proposals, keys, freeBytes::get),
                 () -> hasProvider ? List.of(target) : List.of(), (_, _) -> { });
-        backup.start(() -> restrictions);
+        backup.start(() -> restrictions, choices::get);
     }
 
     private List<Long> bases(Timeline timeline) throws IOException {
@@ -150,6 +154,41 @@ class ContinuousBackupTest {
         awaitOutcome();
         assertEquals(List.of(Problem.Kind.BACKUP, Problem.Kind.BACKUP_KEYS), backup.problems().stream().map(Problem::kind).toList());
         assertEquals(List.of(), store.timelines());
+    }
+
+    private Optional<String> storedChoices() throws IOException {
+        List<Timeline.Name> timelines = store.timelines();
+        return timelines.isEmpty() ? Optional.empty() : new ChoiceObjects(store.open(timelines.getLast())).last(_ -> true).map(ByteString::toStringUtf8);
+    }
+
+    @Test
+    void choicesOfAnIdleClusterAreUploadedUntilTheStop() throws IOException {
+        choices.set(Optional.of(ByteString.copyFromUtf8("first")));
+        startBackup(new ModelCluster(1, APPLIED, 1));
+        Await.value("the first choices", this::storedChoices, Optional.of("first")::equals);
+        choices.set(Optional.of(ByteString.copyFromUtf8("second")));
+        Await.value("the second choices", this::storedChoices, Optional.of("second")::equals);
+        choices.set(Optional.of(ByteString.copyFromUtf8("last")));
+        backup.close();
+        assertEquals(Optional.of("last"), storedChoices());
+    }
+
+    @Test
+    void copyOfAClusterThatHasWrittenOnUploadsNothing() throws IOException {
+        startBackup(new ModelCluster(1, APPLIED, 1));
+        Await.until("the base", () -> !backup.status().ranges().isEmpty());
+        long revision = backup.status().ranges().getLast().last().revision();
+        stopBackup();
+        String timeline = target.url() + "\n" + store.timelines().getFirst() + " ";
+        flags.memory().write("origin", timeline + (revision - 1) + "\n");
+        choices.set(Optional.of(ByteString.copyFromUtf8("of the copy")));
+        startBackup(new ModelCluster(1, APPLIED, 1));
+        Await.value("the problem", () -> backup.status().problems(), problems -> problems.toString().contains("has grown since the recovery"));
+        assertEquals(Optional.empty(), storedChoices());
+
+        flags.memory().write("origin", timeline + revision + "\n");
+        Await.value("the choices", this::storedChoices, Optional::isPresent);
+        assertEquals(Optional.empty(), flags.memory().read("origin"));
     }
 
     @Test

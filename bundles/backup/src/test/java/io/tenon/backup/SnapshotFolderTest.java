@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import io.tenon.api.backup.ChoiceFiles;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.RetentionWait;
@@ -122,6 +124,24 @@ class SnapshotFolderTest {
 
     private NodeConfig schedule(String every, String count) {
         return Flags.parse(Map.of("data-dir", disks.toString(), "tenon-snapshot-every", every, "tenon-snapshot-keep", count));
+    }
+
+    @Test
+    void choicesFollowTheNewestSnapshotAndArePrunedWithIt() throws Exception {
+        SnapshotFolder folder = folder("m");
+        var choices = new SnapshotChoices(folder);
+        Optional<ByteString> early = Optional.of(ByteString.copyFromUtf8("early"));
+        Optional<ByteString> late = Optional.of(ByteString.copyFromUtf8("late"));
+        Path first = folder.save(SnapshotFolderTest::database, NOON).file();
+        choices.onSaved(first, early);
+        choices.follow(late);
+        assertEquals(List.of(early, late), List.of(ChoiceFiles.read(ChoiceFiles.beside(first)), ChoiceFiles.read(ChoiceFiles.laterBeside(first))));
+
+        choices.onSaved(folder.save(SnapshotFolderTest::database, NOON.plusSeconds(1)).file(), late);
+        new SnapshotChoices(folder).follow(late);
+        assertEquals(List.of("m-20260102T120000Z.db", "m-20260102T120000Z.db.choices", "m-20260102T120001Z.db", "m-20260102T120001Z.db.choices"), names());
+        folder.keep(List.of(new SnapshotFolder.Newest(1, NOON.plusSeconds(1))), NOON.plusSeconds(1));
+        assertEquals(List.of("m-20260102T120001Z.db", "m-20260102T120001Z.db.choices"), names());
     }
 
     @Test

@@ -23,8 +23,8 @@ record FoundFrom(String source, List<String> options) {
     private static final String KEY_FILE = "--key-file=";
     /** The options that concern the source. The member decides what is written. */
     private static final List<String> WITH_VALUE = List.of("--at=", "--revision=", "--timeline=", "--from=", KEY_FILE, "--bump-revision=", "--temp-dir=",
-            "--discard-timeline=");
-    private static final String SKIP_UNREADABLE = "--skip-unreadable";
+            "--discard-timeline=", "--without-choice=");
+    private static final List<String> SWITCHES = List.of("--skip-unreadable", "--copy");
 
     /**
      * Empty without a source. The source is not looked at: it may be gone long before the flag is removed.
@@ -46,9 +46,9 @@ record FoundFrom(String source, List<String> options) {
                     + "before the start instead (docs/recovery.md)");
         }
         for (String option : options) {
-            if (!option.equals(SKIP_UNREADABLE) && WITH_VALUE.stream().noneMatch(name -> option.startsWith(name) && !option.equals(name))) {
+            if (!SWITCHES.contains(option) && WITH_VALUE.stream().noneMatch(name -> option.startsWith(name) && !option.equals(name))) {
                 throw BadFlagException.refused("--" + OPTIONS_FLAG + " has \"" + option + "\", but takes only " + String.join("VALUE, ", WITH_VALUE)
-                        + "VALUE and " + SKIP_UNREADABLE);
+                        + "VALUE, " + String.join(" and ", SWITCHES));
             }
         }
         String backupKey = config.flags().getOrDefault("tenon-backup-key-file", "");

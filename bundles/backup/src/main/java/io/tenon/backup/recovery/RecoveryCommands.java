@@ -1,10 +1,12 @@
 package io.tenon.backup.recovery;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.backup.ChoiceFiles;
 import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.api.text.Sizes;
 import io.tenon.backup.archive.BackupFile;
 import io.tenon.backup.archive.Catalog;
+import io.tenon.backup.archive.ChoiceObjects;
 import io.tenon.backup.archive.Progress;
 import io.tenon.backup.archive.RecoveredState;
 import io.tenon.backup.archive.Recovery;
@@ -149,6 +151,17 @@ public final class RecoveryCommands {
             }
         }
 
+        /** The snapshot is in its place by now, and is useful without the choices. */
+        private static void saveChoices(ChoiceObjects objects, RecoveryPoint limit, Path snapshot, CommandCall call) throws IOException {
+            Optional<ByteString> document = Optional.empty();
+            try {
+                document = objects.last(point -> limit.includes(0, point.revision(), point.time().toEpochMilli()));
+            } catch (IOException unreadable) {
+                call.err().println("Warning: the snapshot lacks the cluster's choices: " + unreadable.getMessage());
+            }
+            ChoiceFiles.write(ChoiceFiles.beside(snapshot), document);
+        }
+
         @Override
         public int run(CommandCall call) throws IOException {
             RecoveryPoint asked = point(call.value(AT), call.value(REVISION));
@@ -163,6 +176,7 @@ public final class RecoveryCommands {
                     requireKnownTime(state, timeline);
                     SnapshotTrailer.write(state::writeDatabase, snapshot.stream());
                     snapshot.finish();
+                    saveChoices(new ChoiceObjects(timeline), asked, output, call);
                     call.progress("");
                     Stream.concat(state.warnings().stream(), state.tablesWarning().stream())
                             .forEach(warning -> call.err().println("Warning: " + warning));

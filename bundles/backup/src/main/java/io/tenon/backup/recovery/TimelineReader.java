@@ -8,6 +8,7 @@ import io.tenon.backup.archive.BackupFile;
 import io.tenon.backup.archive.BackupKey;
 import io.tenon.backup.archive.BackupStore;
 import io.tenon.backup.archive.Catalog;
+import io.tenon.backup.archive.ChoiceObjects;
 import io.tenon.backup.archive.Progress;
 import io.tenon.backup.archive.RecoveredState;
 import io.tenon.backup.archive.Recovery;
@@ -61,8 +62,7 @@ public final class TimelineReader implements BackupReader {
 
         @Override
         public Optional<Written> write(String name, Limit limit, Path snapshot) throws IOException {
-            Timeline timeline = store.open(Timeline.Name.parse(name).orElseThrow(() -> new IOException(name + " is no name of a timeline")));
-            Recovery recovery = new Recovery(timeline, snapshot.toAbsolutePath().getParent(), progress);
+            Recovery recovery = new Recovery(open(name), snapshot.toAbsolutePath().getParent(), progress);
             RecoveryPoint point = limit.revision().isPresent() ? new RecoveryPoint.Revision(limit.revision().getAsLong())
                     : limit.time().<RecoveryPoint>map(RecoveryPoint.Time::new).orElseGet(RecoveryPoint.Newest::new);
             List<String> warnings = new ArrayList<>();
@@ -85,6 +85,15 @@ public final class TimelineReader implements BackupReader {
                     point = new RecoveryPoint.Revision(before);
                 }
             }
+        }
+
+        @Override
+        public Optional<ByteString> choices(String name, Limit limit) throws IOException {
+            return new ChoiceObjects(open(name)).last(limit::includes);
+        }
+
+        private Timeline open(String name) throws IOException {
+            return store.open(Timeline.Name.parse(name).orElseThrow(() -> new IOException(name + " is no name of a timeline")));
         }
 
         @Override

@@ -10,6 +10,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.google.protobuf.ByteString;
+import io.tenon.api.backup.BackupStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +72,29 @@ class BackupFormatTest {
             }
             assertTrue(golden.verification().compare(Catalog.of(golden.timeline()).hashes().getFirst()));
             assertEquals(Catalog.of(current.timeline()).gaps(), Catalog.of(golden.timeline()).gaps());
+        }
+    }
+
+    @Test
+    void choicesAreEncryptedStoredOnceAndFoundByTheirPoint() throws IOException {
+        try (ModelBackup backup = new ModelBackup(cluster, folder.resolve("current"), key())) {
+            write(backup);
+            List<BackupStatus.Range> ranges = Catalog.of(backup.timeline()).ranges();
+            var objects = new ChoiceObjects(backup.timeline());
+            for (long index : List.of(10L, 20L, 30L)) {
+                var since = new BackupFile.State(cluster.draft(BackupFile.Kind.BASE, index, index).end(), ModelCluster.millis(index));
+                objects.store(ByteString.copyFromUtf8(index < 30 ? "early choices" : "late choices"), since, 7);
+            }
+            assertEquals("late choices", objects.last(_ -> true).orElseThrow().toStringUtf8());
+            assertEquals("early choices", objects.last(point -> point.revision() < cluster.revision(30)).orElseThrow().toStringUtf8());
+            assertEquals(Optional.empty(), objects.last(point -> point.time().toEpochMilli() < ModelCluster.millis(10)));
+            assertEquals(ranges, Catalog.of(backup.timeline()).ranges());
+            try (Stream<Path> files = Files.list(folder.resolve("current").resolve(backup.timeline().name() + "/choices"))) {
+                List<Path> stored = files.sorted().toList();
+                assertEquals(2, stored.size());
+                assertEquals("0000000000000010-r8-001700000010000-7.choices", stored.getFirst().getFileName().toString());
+                assertFalse(Files.readString(stored.getFirst(), StandardCharsets.ISO_8859_1).contains("choices"));
+            }
         }
     }
 

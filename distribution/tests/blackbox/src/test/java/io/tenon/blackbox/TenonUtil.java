@@ -22,7 +22,7 @@ public final class TenonUtil {
     /** The output of a command that must succeed without warnings; a restore reports on the standard error. */
     public static String ok(Object... arguments) {
         CommandResult result = run(arguments);
-        if (!result.err().lines().allMatch(line -> line.isBlank() || line.startsWith("added member ") || line.startsWith("restored snapshot "))) {
+        if (!result.err().lines().allMatch(line -> line.isBlank() || line.matches("(added member|restored snapshot|choices) .*"))) {
             throw new AssertionError("the exit code is " + result.exitCode() + ": " + result.output());
         }
         return result.ok();

@@ -10,6 +10,7 @@ import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.Compat;
 import io.tenon.api.config.Flags;
 import io.tenon.offline.added.AddedCommands;
+import io.tenon.offline.choices.ChoiceOptions;
 import io.tenon.offline.choices.KeptChoicesCommand;
 import io.tenon.offline.command.CommandGroup;
 import io.tenon.offline.command.OutputFormat;
@@ -26,6 +27,7 @@ import io.tenon.offline.snapshot.HashKvCommand;
 import io.tenon.offline.snapshot.SnapshotCommand;
 import io.tenon.offline.store.StoredVersion;
 import io.tenon.runtime.member.folder.EngineOpener;
+import io.tenon.spi.command.CommandCall;
 import io.tenon.spi.command.CommandException;
 import io.tenon.wal.disk.FileInUseException;
 import java.io.IOException;
@@ -88,6 +90,7 @@ public final class Util extends CommandGroup {
             CommandLine line = line();
             added.addTools(line);
             line.getSubcommands().get("recover").<RecoverCommand>getCommand().useBundles(added.callWithoutArguments());
+            offerBundles(line, added.callWithoutArguments());
             if (EtcdutlSyntax.commandOf(line, arguments).filter(Util::needsNoBundle).isEmpty()) {
                 added.addBundles(line);
             }
@@ -97,6 +100,13 @@ public final class Util extends CommandGroup {
         } catch (IOException | RuntimeException failed) {
             return tell(streams.err(), CommandError.of(failed));
         }
+    }
+
+    private static void offerBundles(CommandLine command, CommandCall call) {
+        if (command.getMixins().get(ChoiceOptions.MIXIN) instanceof ChoiceOptions options) {
+            options.useBundles(call);
+        }
+        command.getSubcommands().values().forEach(below -> offerBundles(below, call));
     }
 
     private static boolean needsNoBundle(CommandLine command) {

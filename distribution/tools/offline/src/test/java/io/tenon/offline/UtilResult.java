@@ -32,7 +32,7 @@ public record UtilResult(int exit, String out, String err) {
 
     /** Output of a command that must succeed without warnings; a restore reports on the standard error. */
     public String ok() {
-        if (exit != 0 || !err.lines().allMatch(line -> line.startsWith("added member ") || line.startsWith("restored snapshot "))) {
+        if (exit != 0 || !err.lines().allMatch(line -> line.matches("(added member|restored snapshot|choices) .*"))) {
             throw new AssertionError("ended with " + exit + ": " + err);
         }
         return out;

@@ -1,5 +1,6 @@
 package io.tenon.spi.command;
 
+import com.google.protobuf.ByteString;
 import io.tenon.api.backup.BackupStatus;
 import java.io.Closeable;
 import java.io.IOException;
@@ -16,6 +17,8 @@ import org.osgi.annotation.versioning.ConsumerType;
  */
 @ConsumerType
 public interface BackupReader {
+    /** In the folder {@code member} of a recovered member: how far the timelines of its target went at the recovery. Format: {@code docs/formats/backup.md}. */
+    String ORIGIN_FILE = "tenon/backup/origin";
 
     /** True if this directory is the target of a backup. */
     boolean isBackup(Path directory);
@@ -40,6 +43,16 @@ public interface BackupReader {
          * @throws IOException the target or the key is unusable, so that another attempt may succeed; no file is left
          */
         Optional<Written> write(String timeline, Limit limit, Path snapshot) throws IOException;
+
+        /**
+         * The last document of the cluster's choices up to a limit; see {@link io.tenon.api.backup.SavedChoices}.
+         *
+         * @return empty if the timeline has none
+         * @throws IOException it cannot be read, or is damaged
+         */
+        default Optional<ByteString> choices(String timeline, Limit limit) throws IOException {
+            return Optional.empty();
+        }
     }
 
     /**

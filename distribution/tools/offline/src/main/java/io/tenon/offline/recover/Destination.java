@@ -1,8 +1,10 @@
 package io.tenon.offline.recover;
 
+import io.tenon.api.backup.ChoiceFiles;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.offline.choices.RestoredChoices;
 import io.tenon.offline.snapshot.Restoration;
 import io.tenon.offline.snapshot.RestoreTarget;
 import io.tenon.offline.snapshot.SnapshotWriter;
@@ -68,6 +70,10 @@ final class Destination implements Closeable {
      * @param leftOut     members of the chosen state that the new cluster does not have
      */
     record Plan(SortedMap<String, List<String>> members, SortedMap<String, Path> directories, Optional<Path> snapshot, List<String> leftOut) {
+    }
+
+    /** @param fingerprint goes into the ids, so that members which were recovered with different options refuse one another */
+    record Choices(RestoredChoices restored, String fingerprint) {
     }
 
     /** Refuses options that do not fit together, and places within a source. */
@@ -200,10 +206,11 @@ final class Destination implements Closeable {
      *
      * @return the id of the new cluster; empty for a snapshot
      */
-    Optional<String> write(Plan plan, RaisedState state, Workspace workspace) throws IOException {
+    Optional<String> write(Plan plan, RaisedState state, Choices choices, Workspace workspace) throws IOException {
         if (snapshot.isPresent()) {
             workspace.step("writing " + output.orElseThrow());
             snapshot.get().database(stream -> Files.copy(state.database(), stream));
+            ChoiceFiles.write(ChoiceFiles.beside(output.orElseThrow()), choices.restored.document());
             return Optional.empty();
         }
         Optional<String> clusterId = Optional.empty();
@@ -211,8 +218,9 @@ final class Destination implements Closeable {
             workspace.step("writing " + member.getValue());
             RestoreTarget target = dataDirectory.isPresent() ? claimed.getFirst() : claim(member.getValue());
             Restoration restoration = new Restoration(target.unfinished(), Map.of("name", member.getKey(), "initial-cluster", text(plan.members),
-                    "initial-advertise-peer-urls", String.join(",", plan.members.get(member.getKey())), "initial-cluster-token", token + state.digest()),
+                    "initial-advertise-peer-urls", String.join(",", plan.members.get(member.getKey())), "initial-cluster-token", token + state.digest() + choices.fingerprint),
                     workspace.progress());
+            restoration.restoreChoices(choices.restored);
             restoration.build(target.unfinished(), new Restoration.Content("the chosen state", database -> {
                 Files.copy(state.database(), database);
                 DurableFiles.sync(database);

@@ -2,7 +2,10 @@ package io.tenon.offline.recover;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.commands.Times;
+import io.tenon.offline.choices.ChoiceOptions;
+import io.tenon.offline.choices.SourceChoices;
 import io.tenon.offline.choices.KeptChoicesCommand;
+import io.tenon.offline.choices.RestoredChoices;
 import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.recover.Decision.Chosen;
 import io.tenon.offline.recover.Destination.Plan;
@@ -23,6 +26,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -44,6 +48,9 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Mixin
     private Destination destination;
+
+    @Mixin(name = ChoiceOptions.MIXIN)
+    private ChoiceOptions choiceOptions;
 
     @Option(names = "--dry-run", description = "Only look, even with --data-dir, --data-dirs or --output.")
     private boolean onlyLooks;
@@ -144,8 +151,11 @@ public final class RecoverCommand implements Callable<Integer> {
                 report.chosen(chosen, raised);
                 Plan plan = target.plan(chosen.source().usable().contents().members());
                 report.plan(plan);
+                RestoredChoices choices = selectChoices(survey, chosen, plan, sources);
+                report.choices(choices);
                 if (writes) {
-                    Optional<String> clusterId = target.write(plan, raise(chosen, raised, workspace), workspace);
+                    Optional<String> clusterId = target.write(plan, raise(chosen, raised, workspace), new Destination.Choices(choices,
+                            choiceOptions.fingerprint()), workspace);
                     workspace.progress().end();
                     report.written(plan, clusterId);
                     survey.memberFolders().forEach(member -> KeptChoicesCommand.warnIfLeftBehind(member, command.commandLine().getErr()));
@@ -156,6 +166,18 @@ public final class RecoverCommand implements Callable<Integer> {
         } catch (BadFlagException unfit) {
             throw CommandException.badArguments("the members of the new cluster are unusable: " + unfit.getMessage());
         }
+    }
+
+    /** An idle cluster may have had rollouts, so another source of the same cluster may have later choices than the source of the data. */
+    private RestoredChoices selectChoices(Survey survey, Chosen chosen, Plan plan, List<Source> sources) throws IOException {
+        List<SourceChoices> origins = Stream.concat(Stream.of(chosen.source()),
+                chosen.history().stream().filter(other -> from.isEmpty() && other.hasIdsOf(chosen.source()))).map(survey::choicesOf).toList();
+        List<String> peerUrls = plan.members().values().stream().flatMap(List::stream).toList();
+        if (onlyLooks || plan.directories().isEmpty()) {
+            return choiceOptions.select(origins, peerUrls);
+        }
+        return choiceOptions.selectForMembers(origins, peerUrls, sources.stream().filter(source -> source.reach().clusterId().isPresent()
+                && source.kind() == Source.Kind.BACKUP).collect(Collectors.toMap(Source::name, source -> source.reach().revision(), Math::max)));
     }
 
     private Chosen choose(List<Source> sources, Workspace workspace, Report report) throws IOException {

@@ -2,6 +2,7 @@ package io.tenon.offline.recover;
 
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.text.JsonStrings;
+import io.tenon.offline.choices.RestoredChoices;
 import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.recover.Decision.Chosen;
 import io.tenon.offline.recover.Destination.Plan;
@@ -100,6 +101,11 @@ final class Report {
             json.put("initialCluster", Destination.text(plan.members()));
             line("members", Destination.text(plan.members()));
         }
+    }
+
+    void choices(RestoredChoices choices) {
+        json.put("choices", choices.lines().stream().map(String::strip).toList());
+        choices.lines().forEach(text -> line(text.startsWith(" ") ? "" : "choices", text));
     }
 
     void onlyLooked() {

@@ -2,6 +2,7 @@ package io.tenon.offline.recover;
 
 import io.tenon.api.backup.BackupStatus.Point;
 import io.tenon.api.backup.BackupUrl;
+import io.tenon.offline.choices.SourceChoices;
 import io.tenon.offline.recover.Source.Kind;
 import io.tenon.offline.recover.Source.Reach;
 import io.tenon.offline.recover.Source.State;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,8 @@ final class Survey {
     private final List<String> backups = new ArrayList<>();
     private final List<Path> snapshots = new ArrayList<>();
     private final List<DirectorySurvey.Member> members = new ArrayList<>();
+    /** By the names of their timelines. They are read while the backup is open. */
+    private final Map<String, SourceChoices> backupChoices = new HashMap<>();
     private final Set<Path> seen = new HashSet<>();
     private final List<Path> protectedFolders = new ArrayList<>();
     private Optional<List<BackupReader>> readers = Optional.empty();
@@ -127,6 +131,17 @@ final class Survey {
         return members.stream().map(DirectorySurvey.Member::folder).toList();
     }
 
+    /** The choices of a usable source, up to the chosen point. */
+    SourceChoices choicesOf(Source source) {
+        boolean isLimited = request.limit.time().isPresent() || request.limit.revision().isPresent();
+        return switch (source.kind()) {
+            case BACKUP, UNKNOWN -> backupChoices.get(source.name());
+            case SNAPSHOT -> isLimited ? SourceChoices.atSnapshot(Path.of(source.name())) : SourceChoices.ofSnapshot(Path.of(source.name()));
+            case DIRECTORY -> SourceChoices.ofMember(source.name(),
+                    members.stream().filter(member -> member.name().equals(source.name())).findFirst().orElseThrow().folder());
+        };
+    }
+
     /** The source that a new file or folder would be part of. */
     Optional<Path> sourceAround(Path target) {
         return protectedFolders.stream().filter(folder -> resolved(target).startsWith(resolved(folder))).findFirst();
@@ -192,6 +207,7 @@ final class Survey {
             if (written.isEmpty()) {
                 return Source.without(name, Kind.BACKUP, Status.DAMAGED, "no base before that point is intact; \"tenon util backup verify\" names the objects");
             }
+            backupChoices.put(name, SourceChoices.of(name, () -> backup.choices(timeline.name(), request.limit)));
             State state = new State(file, Contents.of(file), written.get().point().time(), first.time(), Integrity.INTACT, 0);
             return new Source(name, Kind.BACKUP, Status.USABLE, Optional.of(state), Reach.UNKNOWN, written.get().warnings());
         } catch (IOException unreadable) {

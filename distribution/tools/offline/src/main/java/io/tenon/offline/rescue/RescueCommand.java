@@ -1,6 +1,8 @@
 package io.tenon.offline.rescue;
 
+import io.tenon.offline.choices.ChoiceOptions;
 import io.tenon.offline.choices.KeptChoicesCommand;
+import io.tenon.offline.choices.SourceChoices;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.snapshot.Restoration;
 import io.tenon.offline.store.MemberFolder;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -67,6 +70,9 @@ public final class RescueCommand implements Callable<Integer> {
     @Option(names = "--mark-compacted", description = "Mark the latest revision as compacted. Only with --bump-revision.")
     private boolean marksCompacted;
 
+    @Mixin(name = ChoiceOptions.MIXIN)
+    private ChoiceOptions choiceOptions;
+
     @Override
     public Integer call() throws IOException {
         if (bump != 0 != marksCompacted) {
@@ -88,6 +94,7 @@ public final class RescueCommand implements Callable<Integer> {
         Restoration restoration = new Restoration(new MemberFolder(target, Optional.empty()), Map.of("name", name, "initial-cluster", name + "=" + peerUrl,
                 "initial-cluster-token", "etcd-cluster", "initial-advertise-peer-urls", peerUrl), progress);
         Rescue rescue = new Rescue(damaged, Stream.concat(snapshots.stream(), Stream.of(directory.resolve("snapshots"))).toList(), progress);
+        restoration.restoreChoices(choiceOptions, SourceChoices.ofMember(directory.toString(), damaged.member()));
         // The restore removes this folder, also after a failure.
         Path scratch = target.resolve(DataDirectory.UNFINISHED_RESTORE).resolve("rescue");
         long revision = restoration.run(new Restoration.Content(directory.toString(), database -> {
@@ -95,7 +102,7 @@ public final class RescueCommand implements Callable<Integer> {
             rescue.writeTo(database, scratch);
         }, Restoration.Entries.NONE), bump, Optional.empty());
         KeptChoicesCommand.warnIfLeftBehind(damaged.member(), command.commandLine().getErr());
-        return report(rescue, revision);
+        return report(rescue, restoration, revision);
     }
 
     /** Whether the new directory would be in this one. */
@@ -107,12 +114,13 @@ public final class RescueCommand implements Callable<Integer> {
         return existing.toRealPath().startsWith(folder.toRealPath());
     }
 
-    private int report(Rescue rescue, long revision) {
+    private int report(Rescue rescue, Restoration restoration, long revision) {
         PrintWriter out = command.commandLine().getOut();
         boolean complete = rescue.missing().isEmpty();
         rescue.sources().forEach(out::println);
         rescue.missing().forEach(gap -> out.println("missing  " + gap));
         rescue.lostKeys().ifPresent(keys -> report(keys, out));
+        restoration.printChoices(out);
         out.println("written  " + target + ", " + (complete ? "complete" : "incomplete") + ", at revision " + revision + "; start it with: bin/tenon --name "
                 + name + " --data-dir " + target
                 + (peerUrl.equals(DEFAULT_PEER_URL) ? "" : " --initial-advertise-peer-urls " + peerUrl + ", and its flags for listening"));

@@ -1,6 +1,8 @@
 package io.tenon.offline.snapshot;
 
+import io.tenon.offline.choices.ChoiceOptions;
 import io.tenon.offline.choices.KeptChoicesCommand;
+import io.tenon.offline.choices.SourceChoices;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.spi.command.CommandException;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -36,6 +39,9 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(names = "--backup-wal-dir", paramLabel = "DIR", description = "Directory for the new write-ahead log (default: inside --backup-dir).")
     private Optional<Path> backupWal;
 
+    @Mixin(name = ChoiceOptions.MIXIN)
+    private ChoiceOptions choiceOptions;
+
     /** Without them nothing would be left to copy. */
     @Option(names = "--with-v3", arity = "0..1", defaultValue = "true", fallbackValue = "true", hidden = true)
     private boolean withV3;
@@ -55,7 +61,9 @@ public final class BackupCommand implements Callable<Integer> {
         Restoration restoration = new Restoration(new MemberFolder(backup.get(), backupWal), Map.of("name", "default", "initial-cluster", "default=" + url,
                 "initial-cluster-token", "etcd-cluster", "initial-advertise-peer-urls", url), progress);
         return AppliedStore.read(folder, progress, rows -> {
+            restoration.restoreChoices(choiceOptions, SourceChoices.ofMember(folder.root().toString(), folder.member()));
             restoration.run(Restoration.Content.of(folder.root().toString(), rows, progress), 0, Optional.empty());
+            restoration.printChoices(command.commandLine().getErr());
             KeptChoicesCommand.warnIfLeftBehind(folder.member(), command.commandLine().getErr());
             return 0;
         });

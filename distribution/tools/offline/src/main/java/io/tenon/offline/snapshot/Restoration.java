@@ -15,6 +15,9 @@ import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.cluster.EtcdDatabase;
 import io.tenon.cluster.SnapshotMessage;
+import io.tenon.offline.choices.ChoiceOptions;
+import io.tenon.offline.choices.RestoredChoices;
+import io.tenon.offline.choices.SourceChoices;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.snapshot.SnapshotFile.HashCheck;
 import io.tenon.offline.store.Engines;
@@ -41,6 +44,7 @@ import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.storage.export.ExportSource;
 import io.tenon.storage.bolt.BoltEngine;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -61,7 +65,9 @@ public final class Restoration {
     private final NewCluster cluster;
     private final Optional<Compat> askedVersion;
     private final ProgressLine progress;
+    private final String name;
     private Optional<String> warning = Optional.empty();
+    private Optional<RestoredChoices> choices = Optional.empty();
 
     /**
      * @param flags those of the member, by name
@@ -72,6 +78,7 @@ public final class Restoration {
         this.progress = progress;
         NodeConfig config = Flags.parse(flags);
         BootstrapCheck.check(config, UrlAddress::lookUp);
+        name = config.name();
         cluster = new NewCluster(config);
         askedVersion = flags.containsKey(VERSION_FLAG) ? Optional.of(config.compat()) : Optional.empty();
     }
@@ -130,6 +137,21 @@ public final class Restoration {
         return cluster.members();
     }
 
+    /** Selects the choices of a source for the members of the new cluster, and has the member made with them. */
+    public void restoreChoices(ChoiceOptions options, SourceChoices source) throws IOException {
+        restoreChoices(options.selectForMembers(List.of(source), members().stream().flatMap(member -> member.peerUrls().stream()).toList(), Map.of()));
+    }
+
+    /** Lists the selected choices. */
+    public void printChoices(PrintWriter out) {
+        choices.ifPresent(selected -> selected.lines().forEach(line -> out.println("choices  " + line)));
+    }
+
+    /** Has the member made with these choices. */
+    public void restoreChoices(RestoredChoices selected) {
+        choices = Optional.of(selected);
+    }
+
     /** After {@link #run}: a sentence, if etcdutl would give the data another revision. */
     Optional<String> warning() {
         return warning;
@@ -162,6 +184,9 @@ public final class Restoration {
         content.database.writeTo(unfinished.database());
         long revision = changeRowsOf(unfinished, content, bump);
         writeLog(unfinished, content, engine);
+        if (choices.isPresent()) {
+            choices.get().giveTo(unfinished.member(), name);
+        }
         return revision;
     }
 

@@ -1,8 +1,12 @@
 package io.tenon.offline.snapshot;
 
+import io.tenon.api.backup.ChoiceFiles;
+import io.tenon.api.backup.SavedChoices;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.cluster.EtcdDatabase;
+import io.tenon.offline.choices.ChoiceOptions;
+import io.tenon.offline.choices.SourceChoices;
 import io.tenon.offline.command.CommandGroup;
 import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.command.ProgressLine;
@@ -87,6 +91,9 @@ public final class SnapshotCommand extends CommandGroup {
         public Integer call() throws IOException {
             if (dataDirectory.isPresent()) {
                 saveStore(new MemberFolder(dataDirectory.get(), walDirectory), file);
+                SourceChoices origin = SourceChoices.ofMember(dataDirectory.get().toString(), dataDirectory.get().resolve("member"));
+                origin.failure().ifPresent(reason -> command.commandLine().getErr().println("Warning: the cluster's choices " + reason));
+                ChoiceFiles.write(ChoiceFiles.beside(file), origin.choices().map(SavedChoices::encode));
             } else {
                 Endpoint from = Endpoint.of(endpoint);
                 try (SnapshotWriter snapshot = SnapshotWriter.at(file); RemoteMember member = RemoteMember.connect(from, connectionOptions)) {
@@ -176,6 +183,9 @@ public final class SnapshotCommand extends CommandGroup {
                 description = "Version of etcd to roll back to, if it is older than the snapshot's (default: that of the container image).")
         private String version;
 
+        @Mixin(name = ChoiceOptions.MIXIN)
+        private ChoiceOptions choiceOptions;
+
         /** Accepted for scripts that were written for etcdutl: the database is not mapped into memory here. */
         @Option(names = "--initial-memory-map-size", hidden = true)
         void ignoreMapSize(long bytes) {
@@ -204,12 +214,16 @@ public final class SnapshotCommand extends CommandGroup {
                 SnapshotFile snapshot = SnapshotFile.of(file);
                 Content content = Content.of(snapshot, skipsHashCheck ? HashCheck.SKIPPED : HashCheck.REQUIRED, progress);
                 requireLastWrites(snapshot);
+                Path database = file.toAbsolutePath().normalize();
+                restoration.restoreChoices(choiceOptions, database.endsWith(Path.of("member", "snap", "db"))
+                        ? SourceChoices.ofMember(file.toString(), database.getParent().getParent()) : SourceChoices.ofSnapshot(file));
                 report(restoration, content, target, restoration.run(content, bump, filled));
                 return 0;
             }
             // A runbook for etcd takes this path for the data of the member.
             return AppliedStore.read(new MemberFolder(member.get().getParent(), Optional.empty()), progress, rows -> {
                 Content content = Content.of(member.get().resolve("tenon").toString(), rows, progress);
+                restoration.restoreChoices(choiceOptions, SourceChoices.ofMember(file.toString(), member.get()));
                 report(restoration, content, target, restoration.run(content, bump, filled));
                 return 0;
             });
@@ -252,6 +266,7 @@ public final class SnapshotCommand extends CommandGroup {
             for (ClusterMember member : restoration.members()) {
                 err.println("added member name=" + member.name() + " id=" + MemberIds.hex(member.id()) + " peer-urls=" + String.join(",", member.peerUrls()));
             }
+            restoration.printChoices(err);
             err.println("restored snapshot path=" + content.name() + " revision=" + revision + " data-dir=" + target.root() + " wal-dir=" + target.wal()
                     + " member=" + MemberIds.hex(self.memberId()) + " cluster=" + MemberIds.hex(self.clusterId()));
         }

@@ -103,7 +103,7 @@ class RestorationTest {
     @Test
     void restorePrintsItsSourceAndTarget() {
         List<String> lines = restore("--bump-revision", 1000, "--mark-compacted").err().lines().toList();
-        assertEquals(4, lines.size());
+        assertEquals(5, lines.size());
         assertTrue(lines.stream().anyMatch(line -> line.matches("added member name=m3 id=\\w{16} peer-urls=http://127.0.0.1:1003")), lines.toString());
         assertTrue(lines.getLast().startsWith("restored snapshot path=" + snapshot + " revision=1301 data-dir=" + data + " wal-dir="), lines.getLast());
     }

@@ -1,11 +1,14 @@
 package io.tenon.runtime.member.start;
 
+import io.tenon.api.backup.ChoiceFiles;
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.BundleFlags.Setting;
 import io.tenon.api.config.CorruptionChecks;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.spi.node.StartCheck;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,6 +89,11 @@ public final class StartChecks {
     }
 
     private Optional<String> missingAmong(Map<StartCheck, String> checks) {
+        Path restored = ChoiceFiles.restored(config.dataDirectory().resolve("member"));
+        if (!checks.containsValue("rollout") && Files.exists(restored)) {
+            return Optional.of("this member was recovered with the cluster's choices, which need the bundle rollout. Add it to --tenon-bundles. To serve "
+                    + "without the choices and their protections, delete " + restored);
+        }
         return holding.entrySet().stream().filter(bundle -> !checks.containsValue(bundle.getKey())).findFirst()
                 .map(bundle -> "--" + bundle.getValue() + " requires the start check of the bundle " + bundle.getKey() + ", which does not run");
     }

@@ -4,11 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.backup.ChoiceFiles;
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.spi.node.StartCheck;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +22,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -65,6 +70,17 @@ class StartChecksTest {
         assertFalse(checks.passed(0));
         flags.put("guard-file", "");
         assertTrue(checks.passed(1));
+    }
+
+    @Test
+    void restoredChoicesNeedTheBundleRollout(@TempDir Path data) throws IOException {
+        Path restored = ChoiceFiles.restored(data.resolve("member"));
+        Files.createFile(Files.createDirectories(restored.getParent()).resolve(restored.getFileName()));
+        StartChecks checks = checks(Map.of("data-dir", data.toString()));
+        assertFalse(checks.passed(0) || checks.passed(StartChecks.PROVIDER_AWAITED_NANOS));
+        assertTrue(failures.getFirst().endsWith("delete " + restored), failures::toString);
+        passedCheckOf("rollout");
+        assertTrue(checks.passed(StartChecks.PROVIDER_AWAITED_NANOS));
     }
 
     @Test

@@ -1,0 +1,45 @@
+package io.tenon.backup;
+
+import com.google.protobuf.ByteString;
+import io.tenon.api.backup.ChoiceFiles;
+import io.tenon.backup.SnapshotFolder.Saved;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The cluster's choices beside scheduled snapshots, whose own format has no place for them. Each snapshot has those of its time. The newest one also has any
+ * later ones, because a rollout does not wait for the next snapshot. Used by one thread; blocks on the disk.
+ */
+final class SnapshotChoices {
+    private final SnapshotFolder folder;
+    /** The document that the newest snapshot is known to have. */
+    private Optional<ByteString> saved = Optional.empty();
+
+    SnapshotChoices(SnapshotFolder folder) {
+        this.folder = folder;
+    }
+
+    void onSaved(Path snapshot, Optional<ByteString> document) throws IOException {
+        saved = Optional.empty();
+        ChoiceFiles.write(ChoiceFiles.beside(snapshot), document);
+        // A member that does not know the choices at the moment keeps the newest ones that it has saved.
+        for (Saved any : document.isPresent() ? folder.list() : List.<Saved>of()) {
+            Files.deleteIfExists(ChoiceFiles.laterBeside(any.file()));
+        }
+        saved = document;
+    }
+
+    /** Needs no I/O while the document stays the same. */
+    void follow(Optional<ByteString> document) throws IOException {
+        if (document.isPresent() && !document.equals(saved)) {
+            for (Saved newest : folder.list().stream().limit(1).toList()) {
+                boolean isOwn = ChoiceFiles.read(ChoiceFiles.beside(newest.file())).equals(document);
+                ChoiceFiles.write(ChoiceFiles.laterBeside(newest.file()), document.filter(_ -> !isOwn));
+            }
+            saved = document;
+        }
+    }
+}
