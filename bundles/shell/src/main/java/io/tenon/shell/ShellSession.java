@@ -2,6 +2,7 @@ package io.tenon.shell;
 
 import io.tenon.api.status.BundleFaults;
 import io.tenon.shell.command.StopConsent;
+import io.tenon.shell.output.CommandOutput;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -24,10 +25,10 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
-import org.apache.felix.service.command.Converter;
 import org.apache.felix.service.command.Job;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,6 +91,8 @@ final class ShellSession implements AutoCloseable, StopConsent {
     private volatile boolean hasFailed;
     /** In the running line, a command before a pipe has failed. */
     private volatile boolean pipeHasFailed;
+    /** Counts the failures before a pipe, and the interrupts. */
+    private final AtomicLong silentFailures = new AtomicLong();
     private volatile boolean stopsShell;
     /** The note of the running command, if it has detached its work. */
     private volatile Optional<String> detached = Optional.empty();
@@ -111,9 +114,11 @@ final class ShellSession implements AutoCloseable, StopConsent {
         // The order in which Gogo searches a command without a scope: Tenon's come first, because they take bundles by name.
         opened.put("SCOPE", "tenon:felix:gogo:*");
         opened.put(StopConsent.VARIABLE, this);
+        new CommandOutput(silentFailures::get).prepare(opened);
         opened.setJobListener((_, before, now) -> {
             if (before == Job.Status.Foreground && now == Job.Status.Done && opened.get(PIPE_FAILURE) != null) {
                 pipeHasFailed = true;
+                silentFailures.incrementAndGet();
             }
         });
         return opened;
@@ -218,6 +223,7 @@ final class ShellSession implements AutoCloseable, StopConsent {
     private void interrupt() {
         if (busy) {
             interrupted = true;
+            silentFailures.incrementAndGet();
             Optional.ofNullable(session.foregroundJob()).ifPresent(Job::interrupt);
         }
     }
@@ -264,21 +270,14 @@ final class ShellSession implements AutoCloseable, StopConsent {
         detached = Optional.empty();
         busy = true;
         try {
-            Object result = session.execute(KeyWords.quote(line));
+            Object result = CommandOutput.execute(session, KeyWords.quote(line));
             if (interrupted) {
                 // Gogo sometimes reports a cancelled command as completed.
                 out.println(interruption());
                 return false;
             }
-            if (result instanceof Boolean holds) {
-                // Gogo's grep and similar commands return whether they found anything: this sets the exit code and is not printed.
-                return holds;
-            }
-            String text = result == null ? "" : session.format(result, Converter.INSPECT).toString();
-            if (!text.isBlank()) {
-                out.println(text);
-            }
-            return true;
+            out.print(CommandOutput.text(session, result));
+            return !Boolean.FALSE.equals(result);
         } catch (InvocationTargetException error) {
             // Gogo unwraps only exceptions, so this is an Error, such as that for a missing import.
             out.println(error.getCause() + BundleFaults.report(error.getCause()));

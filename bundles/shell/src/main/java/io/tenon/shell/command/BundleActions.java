@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class BundleActions {
     private static final long MEMBERS_TIMEOUT_SECONDS = 1;
     private static final String SHELL = "io.tenon.shell";
-    private static final String GOGO = "org.apache.felix.gogo.runtime";
+    static final String GOGO = "org.apache.felix.gogo.runtime";
     private static final Logger LOG = LoggerFactory.getLogger(BundleActions.class);
 
     private final BundleChoices choices;

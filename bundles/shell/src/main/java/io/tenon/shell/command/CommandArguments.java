@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.felix.service.command.CommandSession;
+import org.apache.felix.service.command.Process;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
@@ -274,8 +275,10 @@ public final class CommandArguments {
 
     /** Shows one report of a live view: people see it in the place of the one before, and programs get a line of JSON for each. */
     void redraw(Report report) {
-        console.println(json ? report.json() : CLEAR_SCREEN + report.text());
-        console.flush();
+        // Unlike progress, this is the command's output, which a pipe gets.
+        PrintStream out = Optional.ofNullable(Process.Utils.current()).map(Process::out).orElse(console);
+        out.println(json ? report.json() : CLEAR_SCREEN + report.text());
+        out.flush();
     }
 
     boolean wantsJson() {

@@ -79,7 +79,7 @@ public final class CommandRegistry {
         // Felix's commands take the same names of bundles as Tenon's.
         return switch (plain) {
             case "start" -> candidatesOf("start", List.of());
-            case "lb", "headers", "which", "stop", "update", "uninstall", "refresh", "resolve", "bundlelevel" -> candidatesOf("stop", List.of());
+            case "lb", "list", "headers", "which", "stop", "update", "uninstall", "refresh", "resolve", "bundlelevel" -> candidatesOf("stop", List.of());
             case "inspect" -> operands == 0 ? Stream.of("capability", "requirement")
                     : operands == 1 ? Stream.of("service", "osgi.wiring.package") : candidatesOf("stop", List.of());
             default -> Stream.empty();

@@ -36,7 +36,7 @@ import org.osgi.service.component.annotations.Reference;
     "osgi.command.function=lb", "osgi.command.function=headers", "osgi.command.function=inspect", "osgi.command.function=which",
     "osgi.command.function=install", "osgi.command.function=uninstall", "osgi.command.function=start", "osgi.command.function=stop",
     "osgi.command.function=update", "osgi.command.function=refresh", "osgi.command.function=resolve", "osgi.command.function=bundlelevel",
-    "osgi.command.function=frameworklevel", "osgi.command.function=help"})
+    "osgi.command.function=frameworklevel", "osgi.command.function=help", "osgi.command.function=list"})
 public final class FelixCommands {
     private static final String ORIGINALS = "org.apache.felix.gogo.command";
     private static final long REFRESH_TIMEOUT_SECONDS = 30;
@@ -106,11 +106,11 @@ public final class FelixCommands {
         if (Collections.frequency(List.of(location, symbolicName, updateLocation), true) > 1) {
             throw arguments.complaint("takes only one of -l, -s and -u");
         }
-        String all = list(location, symbolicName, updateLocation);
+        String all = listBundles(location, symbolicName, updateLocation);
         if (word.isEmpty()) {
             return all;
         }
-        String matching = list(location, symbolicName, updateLocation, word.get());
+        String matching = listBundles(location, symbolicName, updateLocation, word.get());
         if (matching.contains("|") && !word.get().matches("[0-9]+")) {
             return matching;
         }
@@ -118,8 +118,14 @@ public final class FelixCommands {
         return all.lines().filter(line -> !line.matches(" *[0-9]+\\|.*") || line.stripLeading().startsWith(id)).collect(Collectors.joining("\n"));
     }
 
+    /** Without this, the name would mean {@code scr:list}. Users of Karaf expect bundles. */
+    @Descriptor("list [-l|-s|-u] [BUNDLE]: the same as lb; scr:list lists the components")
+    public String list(CommandSession session, Object[] words) throws Exception {
+        return lb(session, words);
+    }
+
     /** Felix's list fails if a bundle is uninstalled meanwhile. */
-    private String list(Object... options) throws Exception {
+    private String listBundles(Object... options) throws Exception {
         while (true) {
             Bundle[] listed = context.getBundles();
             try {

@@ -52,7 +52,7 @@ public final class HelpCommand extends Command {
                 command -> table.row(Cell.of(command.name()), Cell.of(command.help().summary()), Cell.of(command.help().example())));
         return new Report().table("commands", table, "").remark(
                 "help COMMAND shows every form of a command. All take --json. Their full names begin with " + CommandRegistry.SCOPE
-                        + ".\nCommands of Felix and Gogo (lb, headers, install, grep, each, ...): felix:help");
+                        + ".\nCommands of Felix and Gogo (lb, headers, install, grep, head, each, ...): felix:help");
     }
 
     private static Report whole(Command command) {

@@ -70,7 +70,7 @@ public final class UpdateCommand extends Command {
         DeployOutcome outcome = jar.map(path -> choices.update(name, path, lifetime)).orElseGet(() -> deployments.update(name));
         Permanence permanence = outcome.isDone() ? permanence(name, lifetime).unlessOverridden(overrides, arguments) : Permanence.AS_CONFIGURED;
         String answer = arguments.wantsJson() ? arguments.answer(permanence.addTo(report(subject, outcome)))
-                : permanence.addTo(outcome.text() + took(outcome).map(took -> " after " + took.toMillis() + " ms").orElse(""));
+                : permanence.addTo(text(outcome));
         if (outcome.isDone()) {
             return answer;
         }
@@ -86,7 +86,11 @@ public final class UpdateCommand extends Command {
                 ? Permanence.TEMPORARY : Permanence.AS_CONFIGURED;
     }
 
-    private static Report report(Report report, DeployOutcome outcome) {
+    static String text(DeployOutcome outcome) {
+        return outcome.text() + took(outcome).map(took -> " after " + took.toMillis() + " ms").orElse("");
+    }
+
+    static Report report(Report report, DeployOutcome outcome) {
         String end = switch (outcome) {
             case DeployOutcome.Done _ -> "done";
             case DeployOutcome.Refused _ -> "refused";

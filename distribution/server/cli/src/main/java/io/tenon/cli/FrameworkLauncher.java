@@ -84,6 +84,7 @@ record FrameworkLauncher(Framework framework, ClassPathConnector connector, Stop
         var watchdog = new StopWatchdog(stopTimer, config);
         var launcher = new FrameworkLauncher(framework, connector, stopTimer, watchdog);
         launcher.offer("tenon.log.levels", BiFunction.class, new RuntimeLogLevels());
+        launcher.offer("tenon.log.tail", Supplier.class, LoggingSetup.tail());
         launcher.offer("tenon.log.flags", BiConsumer.class, (BiConsumer<Map<String, String>, Set<String>>) LoggingSetup::follow);
         launcher.offer("tenon.start.progress", Runnable.class, notifier::starting);
         // Felix calls the listeners of different bundles in no fixed order. If the kernel's comes first and hangs, the one below never runs.

@@ -86,6 +86,30 @@ class ShellIT {
     }
 
     @Test
+    void filesAndPipesGetTheOutputOfAllKindsOfCommands() throws Exception {
+        Path file = home.resolve("output");
+        for (String command : List.of("help", "rollout history", "lb", "list", "felix:help head", "lb | grep -E 'wal|mvcc' | head -n 5")) {
+            assertEquals("", ok(command + " > " + file), command);
+            assertEquals(ok(command), Files.readString(file), command);
+        }
+        assertEquals(2, Files.readAllLines(file).size());
+        refused("rollout nonsense > " + file);
+        assertEquals(2, Files.readAllLines(file).size());
+        assertEquals(ok("lb"), ok("list"));
+    }
+
+    @Test
+    void restartMakesNoChoiceAndIsInTheTailOfTheLog() {
+        String choices = ok("choices");
+        assertTrue(ok("restart watch").startsWith("watch " + VERSION + " runs after "));
+        assertEquals(choices, ok("choices"));
+        assertTrue(ok("log tail | grep restarted").contains("io.tenon.watch"));
+        assertEquals(2, json("log tail 2").getAsJsonArray("lines").size());
+        assertTrue(refused("restart runtime").contains("restarts only with the node"));
+        assertTrue(refused("restart org.apache.felix.gogo.runtime").contains("it runs this command"));
+    }
+
+    @Test
     void programReadsItsInputAndGoesOnAfterAFailure() {
         CommandResult answer = CommandResult.of(OperatorShell.command(SERVER.dataDirectory()), Map.of(), "nonsense\nhelp\n");
         assertEquals(1, answer.exitCode(), answer.output());

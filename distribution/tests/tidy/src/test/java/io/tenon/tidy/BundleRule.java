@@ -20,7 +20,7 @@ final class BundleRule {
     private static final List<String> LIBRARIES = List.of("org.slf4j", "com.google.protobuf", "com.google.common", "com.google.rpc",
             "io.grpc", "io.netty", "io.perfmark", "at.favre.lib.crypto.bcrypt", "org.eclipse.jetty", "org.h2.mvstore", "org.apache.felix.service.command",
             "io.tenon.bolt", "io.tenon.commands", "io.tenon.grpc", "io.tenon.http", "io.tenon.lz4", "io.tenon.tls", "io.tenon.yaml",
-            "org.rocksdb", "com.google.gson", "picocli");
+            "org.rocksdb", "com.google.gson", "picocli", "org.apache.felix.gogo.runtime");
 
     private static final List<String> KERNEL = List.of("io.tenon.api", "io.tenon.spi", "io.tenon.wire");
 

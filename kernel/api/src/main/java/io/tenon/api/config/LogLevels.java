@@ -1,9 +1,10 @@
 package io.tenon.api.config;
 
+import java.util.List;
 import java.util.SortedMap;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Log levels. A change lasts until the node's next start. Provided by the kernel as a slot. Thread-safe. */
+/** Log levels, and the newest lines of the log. A change lasts until the node's next start. Provided by the kernel as a slot. Thread-safe. */
 @ProviderType
 public interface LogLevels {
     /** Name of the root logger: all loggers without a level of their own use its level. */
@@ -21,4 +22,7 @@ public interface LogLevels {
      * @throws BadFlagException the level is unknown; nothing was changed
      */
     SortedMap<String, String> set(String logger, String level);
+
+    /** The newest lines of the log, at most 256 KiB, the oldest first. Empty if an application or a file of logback has set up the log. */
+    List<String> tail();
 }

@@ -2,6 +2,7 @@ package io.tenon.runtime.host;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.LogLevels;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -9,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.osgi.framework.BundleContext;
 
 /** The launcher's log. Bundles do not share its classes, so it offers a function of JDK types, registered with a property. */
@@ -28,6 +30,11 @@ public record LauncherLog(BundleContext bundles) implements LogLevels {
             throw BadFlagException.refused("unrecognized level: \"" + level + "\"; there are debug, info, warn, error");
         }
         return new TreeMap<>(levels);
+    }
+
+    @Override
+    public List<String> tail() {
+        return Kernel.<Supplier<List<String>>>offeredByHost(bundles, Supplier.class, "tenon.log.tail").map(Supplier::get).orElse(List.of());
     }
 
     /** Applies the flags of the log. An embedded server logs through its application, and so refuses that. */

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.logging.LogManager;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MarkerFactory;
@@ -51,6 +52,8 @@ public final class LoggingSetup {
 
     /** At lower levels than error, these write the headers of requests to S3, which have credentials. No command lowers their level. */
     static final Set<String> WITH_CREDENTIALS = Set.of("software.amazon", "sun.net.www");
+
+    private static final LogTail TAIL = new LogTail();
 
     /** The outputs that are open. Guarded by the class. */
     private static LogChoice written = new LogChoice(LogChoice.Level.INFO, List.of("stderr"));
@@ -121,6 +124,11 @@ public final class LoggingSetup {
             level(logback, LogChoice.of(flags).level());
             jdkLevel(LogChoice.of(flags).level());
         }
+    }
+
+    /** Gives the newest lines of the log. */
+    public static Supplier<List<String>> tail() {
+        return TAIL;
     }
 
     /** Translating a JDK record is expensive, so records that would not be shown are dropped first. */
@@ -200,7 +208,7 @@ public final class LoggingSetup {
             appender.setContext(logback);
             appender.setName("output-" + outputs.indexOf(output));
             appender.setEncoder(encoder);
-            appender.setOutputStream(new LogOutput(output));
+            appender.setOutputStream(outputs.indexOf(output) == 0 ? TAIL.copying(new LogOutput(output)) : new LogOutput(output));
             appender.addFilter(new FatalOnly());
             appender.start();
             logback.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).addAppender(appender);

@@ -200,6 +200,7 @@ class BundleCommandsIT {
     @Test
     @Order(Integer.MAX_VALUE - 1)
     void addedCommandSurvivesAnUpdateOfTheShell() {
+        assertContains(" runs after ", program("-c", "restart shell").ok());
         assertContains("the node closed the connection", program("-c", "update shell").err());
         assertContains("no rollout", program("-c", "rollout history").ok());
     }
