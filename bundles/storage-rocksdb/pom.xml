@@ -27,10 +27,5 @@
       <groupId>io.tenon</groupId>
       <artifactId>tenon-lib-rocksdb</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.osgi</groupId>
-      <artifactId>org.osgi.service.metatype.annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
   </dependencies>
 </project>

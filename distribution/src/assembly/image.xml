@@ -171,8 +171,6 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
       <includes>
-        <include>org.apache.felix:org.apache.felix.configadmin</include>
-        <include>org.apache.felix:org.apache.felix.fileinstall</include>
         <include>org.apache.felix:org.apache.felix.gogo.*</include>
       </includes>
     </dependencySet>

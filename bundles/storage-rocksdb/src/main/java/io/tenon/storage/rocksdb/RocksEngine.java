@@ -1,30 +1,20 @@
 package io.tenon.storage.rocksdb;
 
+import io.tenon.api.config.NodeConfig;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.StorageEngine;
 import java.nio.file.Path;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Modified;
-import org.osgi.service.metatype.annotations.Designate;
+import org.osgi.service.component.annotations.Reference;
 import org.rocksdb.RocksDB;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The engine for data far larger than the memory: an LSM tree of RocksDB. */
-@Component(service = StorageEngine.class, immediate = true, configurationPid = RocksEngine.PID)
-@Designate(ocd = RocksSettings.Form.class)
+@Component(service = StorageEngine.class, immediate = true)
 public final class RocksEngine implements StorageEngine {
-    static final String PID = "io.tenon.storage.rocksdb";
-    private static final Logger LOG = LoggerFactory.getLogger(RocksEngine.class);
-
-    private final Set<RocksSession> sessions = ConcurrentHashMap.newKeySet();
-    /** Written by the configuration's thread. */
-    private volatile RocksSettings settings = RocksSettings.DEFAULT;
+    private final RocksSettings settings;
 
     /** Uses the default settings. */
     public RocksEngine() {
@@ -32,26 +22,12 @@ public final class RocksEngine implements StorageEngine {
     }
 
     @Activate
-    public RocksEngine(RocksSettings.Form form) {
-        modified(form);
+    public RocksEngine(@Reference NodeConfig config) {
+        this(RocksFlags.settings(config));
     }
 
     RocksEngine(RocksSettings settings) {
         this.settings = settings;
-    }
-
-    /** Applies new settings, also to open stores. If that fails, it is logged and the previous settings stay in use. */
-    @Modified
-    void modified(RocksSettings.Form form) {
-        try {
-            RocksSettings next = RocksSettings.of(form);
-            for (RocksSession session : sessions) {
-                session.set(next);
-            }
-            settings = next;
-        } catch (EngineException | RuntimeException refused) {
-            LOG.warn("cannot apply the settings of the storage engine, the previous ones stay in use pid={} error=\"{}\"", PID, refused.getMessage());
-        }
     }
 
     @Override
@@ -67,9 +43,7 @@ public final class RocksEngine implements StorageEngine {
     @Override
     public EngineSession open(Path folder, EngineOptions options) throws EngineException {
         NativeLibrary.load();
-        RocksSession session = RocksSession.open(RocksFolder.open(folder, options), settings, sessions::remove);
-        sessions.add(session);
-        return session;
+        return RocksSession.open(RocksFolder.open(folder, options), settings);
     }
 
     /** The native library. It is loaded with the first store and stays in the process. */

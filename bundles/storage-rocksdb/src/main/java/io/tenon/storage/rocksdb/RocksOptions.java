@@ -2,6 +2,7 @@ package io.tenon.storage.rocksdb;
 
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.CompressionType;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
@@ -40,7 +41,11 @@ final class RocksOptions {
         memory(options, settings, memory.cacheBytes(), nativeObjects);
         options.setLevel0StopWritesTrigger(memory.maxNewFiles());
         options.setLevel0SlowdownWritesTrigger(Math.min(options.level0SlowdownWritesTrigger(), memory.maxNewFiles()));
-        options.setCompressionType(settings.compression().type());
+        options.setCompressionType(switch (settings.compression()) {
+            case NONE -> CompressionType.NO_COMPRESSION;
+            case LZ4 -> CompressionType.LZ4_COMPRESSION;
+            case ZSTD -> CompressionType.ZSTD_COMPRESSION;
+        });
         options.setMaxBackgroundJobs(settings.backgroundJobs());
         options.setTargetFileSizeBase(FILE_BYTES);
         options.setMaxBytesForLevelBase(FIRST_LEVEL_BYTES);

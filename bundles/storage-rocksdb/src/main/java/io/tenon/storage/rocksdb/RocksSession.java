@@ -14,7 +14,6 @@ import io.tenon.spi.storage.session.SessionGuard;
 import io.tenon.spi.storage.session.StoreErrors;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -33,13 +32,11 @@ final class RocksSession implements EngineSession {
     private final SessionGuard guard;
     private final NativeGuard calls;
     private final HeldSnapshots<RocksSnapshot> snapshots;
-    private final Consumer<RocksSession> onClosed;
     private volatile EngineSize lastSize = new EngineSize(0, 0);
 
-    private RocksSession(RocksFolder folder, RocksStore store, Consumer<RocksSession> onClosed) throws IOException, RocksDBException {
+    private RocksSession(RocksFolder folder, RocksStore store) throws IOException, RocksDBException {
         this.folder = folder;
         this.store = store;
-        this.onClosed = onClosed;
         RocksErrors errors = folder.errors();
         rows = new RowWriter(store, errors);
         LogMark applied = AppliedRows.read(folder.path(), key -> rows.read(Bucket.META, key));
@@ -55,12 +52,11 @@ final class RocksSession implements EngineSession {
         return calls.lend(() -> new RocksSnapshot(store));
     }
 
-    /** @param onClosed called when it is closed */
-    static RocksSession open(RocksFolder folder, RocksSettings settings, Consumer<RocksSession> onClosed) throws EngineException {
+    static RocksSession open(RocksFolder folder, RocksSettings settings) throws EngineException {
         Optional<RocksStore> store = Optional.empty();
         try {
             store = Optional.of(folder.openStore(settings));
-            return new RocksSession(folder, store.get(), onClosed);
+            return new RocksSession(folder, store.get());
         } catch (IOException | RocksDBException | RuntimeException | Error failure) {
             store.ifPresent(RocksStore::close);
             try (folder) {
@@ -167,11 +163,6 @@ final class RocksSession implements EngineSession {
         });
     }
 
-    /** Applies new settings of the operator. */
-    void set(RocksSettings next) throws EngineException {
-        guard.write("configure", () -> store.set(next));
-    }
-
     @Override
     public void close() throws EngineException {
         guard.close(snapshots, () -> {
@@ -188,7 +179,6 @@ final class RocksSession implements EngineSession {
             }
         } finally {
             calls.close(store::close);
-            onClosed.accept(this);
         }
     }
 }

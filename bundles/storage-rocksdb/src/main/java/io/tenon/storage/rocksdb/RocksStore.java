@@ -11,7 +11,6 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
-import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -32,8 +31,8 @@ final class RocksStore implements AutoCloseable {
     private final WriteOptions unsynced;
     private final boolean sync;
     private final RocksMemory memory;
-    private volatile NativeBudget.Reservation reservation;
-    private volatile long writeBufferBytes;
+    private final NativeBudget.Reservation reservation;
+    private final long writeBufferBytes;
     /** Written by the owner. */
     private volatile long logBytes;
     /** Log size of the memtable that is being written to a file. */
@@ -65,14 +64,6 @@ final class RocksStore implements AutoCloseable {
             nativeObjects.close();
             throw failure;
         }
-    }
-
-    /** Applies new settings of the operator. RocksDB's Java binding cannot change the compression of an open store. */
-    void set(RocksSettings settings) throws RocksDBException {
-        db.setDBOptions(MutableDBOptions.builder().setMaxBackgroundJobs(settings.backgroundJobs()).build());
-        writeBufferBytes = memory.writeBufferBytes(settings);
-        reservation.close();
-        reservation = memory.reserve(settings);
     }
 
     /** True if there is memory for a commit of this size while the present memtable is written to a file. */

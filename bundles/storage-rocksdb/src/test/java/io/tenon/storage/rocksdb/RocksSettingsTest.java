@@ -4,15 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.Flags;
+import io.tenon.api.config.NodeConfig;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.testkit.storage.CommitScript;
-import java.lang.annotation.Annotation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,45 +28,36 @@ class RocksSettingsTest {
     Path folder;
     private final CommitScript script = new CommitScript(3, 80);
 
-    /** A configuration as Declarative Services creates it. */
-    private record Configured(long writeBufferBytes, Compression compression, int backgroundJobs) implements RocksSettings.Form {
-        @Override
-        public Class<? extends Annotation> annotationType() {
-            return RocksSettings.Form.class;
-        }
+    private static NodeConfig config(String flag, String value) {
+        return Flags.parse(Map.of(flag, value));
     }
 
     @Test
-    void defaultsMatchTheDescription() throws Exception {
-        for (String name : List.of("writeBufferBytes", "compression", "backgroundJobs")) {
-            assertEquals(RocksSettings.Form.class.getDeclaredMethod(name).getDefaultValue(),
-                    RocksSettings.class.getDeclaredMethod(name).invoke(RocksSettings.DEFAULT), name);
-        }
+    void offlineCommandsHaveTheDefaultsOfTheFlags() {
+        assertEquals(RocksSettings.DEFAULT, RocksFlags.settings(Flags.parse(Map.of())));
     }
 
     @Test
     void valueOutOfRangeIsRefusedWithTheRange() {
-        IllegalArgumentException refused = assertThrows(IllegalArgumentException.class,
-                () -> RocksSettings.of(new Configured(100, Compression.LZ4, 2)));
-        assertEquals("writeBufferBytes is 100, and must be from 262144 to 1073741824", refused.getMessage());
-        assertThrows(IllegalArgumentException.class, () -> RocksSettings.of(new Configured(1 << 20, Compression.LZ4, 0)));
+        var check = new RocksFlags();
+        assertEquals("--tenon-rocksdb-write-buffer-bytes is 100, and must be from 262144 to 1073741824",
+                assertThrows(BadFlagException.class, () -> check.check(config(RocksFlags.WRITE_BUFFER, "100"))).getMessage());
+        for (NodeConfig refused : List.of(config(RocksFlags.WRITE_BUFFER, "1073741825"), config(RocksFlags.BACKGROUND_JOBS, "0"),
+                config(RocksFlags.BACKGROUND_JOBS, "65"), config(RocksFlags.COMPRESSION, "gzip"))) {
+            assertThrows(BadFlagException.class, () -> check.check(refused));
+        }
     }
 
     @Test
-    void newSettingsApplyToAnOpenStore() throws Exception {
-        RocksEngine engine = new RocksEngine(new Configured(1 << 18, Compression.NONE, 1));
-        try (EngineSession session = engine.open(folder, OPTIONS)) {
-            script.commit(session, 1, 30);
-            engine.modified(new Configured(1 << 19, Compression.ZSTD, 2));
-            assertTrue(newestOptions().contains("max_background_jobs=2"), newestOptions());
-            engine.modified(new Configured(1, Compression.NONE, 3));
-            assertTrue(newestOptions().contains("max_background_jobs=2"), "a refused configuration changes nothing");
-            script.commit(session, 31, 60);
+    void flagsReachTheStoreAndItsRowsStay() throws Exception {
+        NodeConfig config = Flags.parse(Map.of(RocksFlags.WRITE_BUFFER, "262144", RocksFlags.COMPRESSION, "zstd", RocksFlags.BACKGROUND_JOBS, "3"));
+        assertEquals(new RocksSettings(1 << 18, Compression.ZSTD, 3), RocksFlags.settings(config));
+        try (EngineSession session = new RocksEngine(config).open(folder, OPTIONS)) {
+            script.commit(session, 1, 60);
         }
-        engine.open(folder, OPTIONS).close();
-        assertTrue(newestOptions().contains("compression=kZSTD"), newestOptions());
+        assertTrue(newestOptions().contains("max_background_jobs=3") && newestOptions().contains("compression=kZSTD"), newestOptions());
         for (Compression compression : Compression.values()) {
-            RocksEngine other = new RocksEngine(new Configured(1 << 20, compression, 1));
+            RocksEngine other = new RocksEngine(config(RocksFlags.COMPRESSION, compression.name()));
             try (EngineSession session = other.open(folder, OPTIONS); EngineView view = session.view()) {
                 assertEquals(List.of(), script.model(60).differences(view));
             }

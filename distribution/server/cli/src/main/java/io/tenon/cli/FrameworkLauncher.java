@@ -74,7 +74,7 @@ record FrameworkLauncher(Framework framework, ClassPathConnector connector, Stop
     static FrameworkLauncher create(NodeConfig config, Map<String, String> more, Path cache, SystemdNotifier notifier) throws BundleException {
         Image image = Image.current();
         var properties = new HashMap<>(more);
-        properties.putAll(toolProperties(image, cache));
+        properties.put("gosh.args", "--nointeractive --noshutdown");
         properties.putAll(image.properties());
         BuildInfo build = BuildInfo.current();
         properties.putAll(Map.of("tenon.build.version", build.version(), "tenon.build.commit", build.gitSha()));
@@ -131,19 +131,6 @@ record FrameworkLauncher(Framework framework, ClassPathConnector connector, Stop
                 delay.add((Function<Duration, CompletableFuture<?>>) guard);
             }
         }, "(" + StopDelay.PROPERTY + "=true)");
-    }
-
-    private static Map<String, String> toolProperties(Image image, Path cache) {
-        // The kernel itself watches the folder deploy for bundles; Felix File Install only reads the configuration of components.
-        return Map.of("felix.fileinstall.dir", image.configuration("").toString(),
-                "felix.fileinstall.filter", ".*\\.cfg",
-                "felix.fileinstall.enableConfigSave", "false",
-                "felix.fileinstall.tmpdir", cache.resolve("fileinstall").toString(),
-                "felix.fileinstall.poll", "1000",
-                "felix.fileinstall.noInitialDelay", "true",
-                "felix.fileinstall.log.level", "2",
-                "felix.cm.loglevel", "2",
-                "gosh.args", "--nointeractive --noshutdown");
     }
 
     /**

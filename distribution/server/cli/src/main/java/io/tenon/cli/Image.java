@@ -2,6 +2,7 @@ package io.tenon.cli;
 
 import io.tenon.api.deploy.FailedJarsFile;
 import io.tenon.cli.image.InstalledJars;
+import io.tenon.cli.log.LogLine;
 import io.tenon.runtime.host.deploy.DeploymentService;
 import io.tenon.runtime.plan.BundleJar;
 import io.tenon.runtime.plan.Choices;
@@ -10,8 +11,10 @@ import io.tenon.runtime.plan.Inventory;
 import io.tenon.runtime.plan.Plan;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The server image on disk: {@code bin conf deploy bundles lib}. */
 record Image(Path home) {
@@ -22,6 +25,14 @@ record Image(Path home) {
 
     Path configuration(String file) {
         return home.resolve("conf").resolve(file);
+    }
+
+    /** A warning for each file {@code conf/*.cfg}. Releases up to 0.4.0 read these, so an operator may rely on its settings. */
+    List<LogLine> ignoredFiles() {
+        return Stream.ofNullable(configuration("").toFile().list()).flatMap(Stream::of).filter(name -> name.endsWith(".cfg")).sorted()
+                .map(name -> new LogLine(LogLine.Severity.WARN, "the settings in this file have no effect").with("file", configuration(name).toString())
+                        .with("hint", "set the flags of its bundle instead, which tenon --help lists, and remove the file"))
+                .toList();
     }
 
     /** The places of jars and of their rules, as properties for the kernel. */

@@ -201,6 +201,7 @@ public final class ServerMain {
             NodeConfig kept = inputs.stored().all().isEmpty() ? config : new ChosenFlags(config.flags(), lateFlags.given()).with(inputs.stored()).config();
             openLog(LogChoice.of(kept.flags()), config);
             start.notices().forEach(ServerMain::log);
+            Image.current().ignoredFiles().forEach(ServerMain::log);
             NativeBudget.ofProcess().shortfall().ifPresent(ServerMain::warnOfShortfall);
             if (ManagingBundle.of(config.flags()).isPresent()) {
                 config = new ManagedDirectory(config.dataDirectory()).withRequests(config);

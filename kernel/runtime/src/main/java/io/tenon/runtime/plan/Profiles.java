@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 public record Profiles(Path file, Map<String, List<Word>> sections) {
     /** For a node whose host has chosen its bundles, as that of embedded members does. All of them run. */
     public static final Profiles OF_HOST = new Profiles(Path.of(""), Map.of());
-    /** Bundles of earlier images whose classes are in another bundle now; profiles may still name them. */
-    private static final Set<String> PARTS_OF_OTHERS = Set.of("com.h2database.mvstore", "h2-mvstore");
+    /** Bundles of earlier images that are gone, or whose classes are in another bundle now; profiles may still name them. */
+    private static final Set<String> RETIRED = Set.of("com.h2database.mvstore", "h2-mvstore", "org.apache.felix.configadmin", "org.apache.felix.fileinstall");
 
     /** A word, and the words that precede it in a message. */
     public record Word(String text, String origin) {
@@ -69,7 +69,7 @@ public record Profiles(Path file, Map<String, List<Word>> sections) {
 
         private List<String> resolve(Word word, Set<String> visited) {
             if (!word.text.startsWith("@")) {
-                return PARTS_OF_OTHERS.contains(BundleName.ofFile(word.text)) ? List.of() : find(word);
+                return RETIRED.contains(BundleName.ofFile(word.text)) ? List.of() : find(word);
             }
             String section = word.text.substring(1);
             if (!profiles.sections.containsKey(section)) {

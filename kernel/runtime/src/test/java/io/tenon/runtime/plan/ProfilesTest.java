@@ -184,6 +184,7 @@ class ProfilesTest {
 
     @Test
     void namesOfFormerBundlesAreAccepted() throws IOException {
-        assertEquals(chosen(NODE, "node"), chosen(NODE + "[old]\n@node\ncom.h2database.mvstore h2-mvstore-2.4.240.jar\n", "old"));
+        assertEquals(chosen(NODE, "node"), chosen(NODE + "[old]\n@node\ncom.h2database.mvstore h2-mvstore-2.4.240.jar\n"
+                + "org.apache.felix.configadmin org.apache.felix.fileinstall\n", "old"));
     }
 }

@@ -124,10 +124,19 @@ class LastingBundlesIT {
     }
 
     @Test
-    void engineWithTheDataRunsThoughFlagsNameAnother() {
-        start("--profile=kubernetes", "--tenon-bundles=storage-rocksdb", "--tenon-storage-engine=rocksdb");
+    void engineWithTheDataRunsThoughFlagsNameAnother() throws IOException {
+        Files.writeString(member.image().conf("io.tenon.storage.rocksdb.cfg"), "backgroundJobs = 4\n");
+        start("--profile=kubernetes", "--tenon-bundles=storage-rocksdb", "--tenon-storage-engine=rocksdb", "--tenon-rocksdb-write-buffer-bytes=1MiB");
+        assertEngineFollowsOnlyItsFlags();
         restart("--profile=kubernetes", "--tenon-bundles=storage-mvstore", "--tenon-storage-engine=mvstore");
         assertEquals("rocksdb", member.engine());
+    }
+
+    private void assertEngineFollowsOnlyItsFlags() {
+        assertTrue(member.process().log().contains("the settings in this file have no effect"), member.process()::log);
+        assertTrue(member.shell().run("config set tenon-rocksdb-background-jobs 0").output().contains("must be from 1 to 64"));
+        assertTrue(member.ok("config set tenon-rocksdb-compression zstd").contains("storage-rocksdb"));
+        member.assertKeepsData();
     }
 
     @Test

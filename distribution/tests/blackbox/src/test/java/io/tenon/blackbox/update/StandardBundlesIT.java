@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Felix's own bundles from Maven Central in the folder {@code deploy}. The shipped SCR, ConfigAdmin and Gogo have optional imports of their packages. */
+/** Felix's own bundles from Maven Central in the folder {@code deploy}. The shipped SCR and Gogo have optional imports of their packages. */
 class StandardBundlesIT {
     /** Each may use the packages of those before it. */
     private static final List<String> NAMES = List.of("log", "metatype", "eventadmin");
