@@ -315,7 +315,7 @@ final class RolloutAgent {
 
         private void runPending() {
             pending.ifPresent(task -> {
-                var context = new TaskRunner.Context(machine.view().record(), saved.adopted(), () -> isObserved);
+                var context = new TaskRunner.Context(machine.view(), saved.adopted(), () -> isObserved);
                 isComparing = task instanceof MemberTask.Compare;
                 worker = Optional.of(Thread.ofPlatform().name("tenon-rollout-task").daemon().start(() -> {
                     result.set(tasks.run(task, context));

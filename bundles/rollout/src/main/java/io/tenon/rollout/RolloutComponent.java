@@ -10,7 +10,6 @@ import io.tenon.api.cluster.Cluster;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.BadFlagException;
-import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConsensusStatus;
 import io.tenon.api.deploy.BundleChoices;
@@ -114,7 +113,7 @@ public final class RolloutComponent implements RolloutAgent.Host, StartCheck, Pe
         Path folder = config.dataDirectory().resolve("member").resolve("tenon").resolve("rollout");
         Optional<Path> signers = Optional.of(config.text("tenon-rollout-signers-file")).filter(file -> !file.isEmpty()).map(Path::of);
         var jars = new SignedJars(folder.resolve("jars"), signers, Optional.ofNullable(bundles.getProperty("tenon.installation")).map(Path::of));
-        values = new MemberValues(config, choices, board, jars, flag -> Optional.ofNullable(bundles.getProperty(Flags.PROPERTY_PREFIX + flag)));
+        values = new MemberValues(config, choices, board, jars);
         transfer = new JarTransfer(jars, access);
         policy = MemberPolicy.of(config, jars);
         // In a serving member, "config set" has restarted this bundle. The kernel takes that change back if the bundle fails.

@@ -3,7 +3,8 @@ package io.tenon.console.node;
 import com.google.gson.JsonParser;
 import io.tenon.api.command.OperatorCommands;
 import io.tenon.api.deploy.BundleChoices;
-import io.tenon.api.deploy.BundleChoices.Lifetime;
+import io.tenon.api.deploy.BundleChoices.Origin;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.Deployments;
 import io.tenon.api.deploy.PlannedBundle;
@@ -64,7 +65,7 @@ public final class BundleChanges {
 
     /** Installs the jar in the body, or replaces the bundle of its name with it. */
     public Object upload(Exchange exchange) throws Exception {
-        Lifetime lifetime = lifetime(exchange);
+        Origin origin = origin(exchange);
         InputStream body = exchange.body(MOST_JAR_BYTES, "the limit for a jar");
         if (!uploading.tryAcquire()) {
             throw ApiException.unavailable("another jar is being deployed");
@@ -75,7 +76,7 @@ public final class BundleChanges {
                 // The kernel keeps no jar that other users may write, which the umask may allow.
                 Files.setPosixFilePermissions(upload, PosixFilePermissions.fromString("rw-------"));
                 String bundle = symbolicName(upload);
-                return outcome(choices.update(bundle, upload, lifetime), bundle, BundleChanges::hasTemporaryJar);
+                return outcome(choices.update(bundle, upload, origin), bundle, BundleChanges::hasTemporaryJar);
             } finally {
                 try {
                     Files.deleteIfExists(upload);
@@ -120,16 +121,16 @@ public final class BundleChanges {
         return JsonParser.parseString(detached(() -> commands.stopBundle(id)));
     }
 
-    private Outcome setState(Exchange exchange, BiFunction<String, Lifetime, DeployOutcome> change) throws Exception {
+    private Outcome setState(Exchange exchange, BiFunction<String, Origin, DeployOutcome> change) throws Exception {
         String bundle = exchange.text("bundle");
-        Lifetime lifetime = lifetime(exchange);
+        Origin origin = origin(exchange);
         requireChangeable(bundle);
-        return detached(() -> outcome(change.apply(bundle, lifetime), bundle, BundleChanges::hasTemporaryState));
+        return detached(() -> outcome(change.apply(bundle, origin), bundle, BundleChanges::hasTemporaryState));
     }
 
-    private long changeableId(Exchange exchange) {
+    private long changeableId(Exchange exchange) throws InterruptedException {
         long id = exchange.number("id");
-        if (lifetime(exchange) == Lifetime.KEPT) {
+        if (origin(exchange).isKept()) {
             throw ApiException.badRequest("keep needs the parameter bundle in the place of id");
         }
         Optional.ofNullable(bundles.getBundle(id)).map(Bundle::getSymbolicName).ifPresent(BundleChanges::requireChangeable);
@@ -142,10 +143,12 @@ public final class BundleChanges {
         }
     }
 
-    private static Lifetime lifetime(Exchange exchange) {
+    private static Origin origin(Exchange exchange) throws InterruptedException {
+        String user = exchange.caller().name();
+        String author = user.isEmpty() ? "the console" : user + " in the console";
         return switch (exchange.text("keep")) {
-            case "true" -> Lifetime.KEPT;
-            case "false", "" -> Lifetime.UNTIL_RESTART;
+            case "true" -> new Origin(Scope.KEPT, author);
+            case "false", "" -> new Origin(Scope.UNTIL_RESTART, author);
             default -> throw ApiException.badRequest("keep is true or false");
         };
     }

@@ -117,7 +117,15 @@ final class ChangeBuilder {
         }
     }
 
-    private void choose(ChoiceSubject subject, String member, Optional<String> value) {
+    /** A switch stands for its bundle. A record of the release 0.4.0 may have a choice for the switch itself, which then ends. */
+    private void choose(ChoiceSubject named, String member, Optional<String> value) {
+        ChoiceSubject subject = named.withoutSwitch();
+        edit(subject, member, subject.equals(named) ? value : value.map(on -> Boolean.parseBoolean(on) ? ChoiceSubject.RUNNING : ChoiceSubject.STOPPED));
+        accepted.entries().stream().filter(entry -> entry.member().equals(member) && !entry.subject().equals(subject))
+                .filter(entry -> entry.subject().withoutSwitch().equals(subject)).forEach(entry -> edit(entry.subject(), member, Optional.empty()));
+    }
+
+    private void edit(ChoiceSubject subject, String member, Optional<String> value) {
         ChoiceEdit edit = accepted.edit(subject, member, value);
         ChoiceEdit earlier = edits.put(List.of(subject, member), edit);
         if (earlier != null && !earlier.equals(edit)) {
@@ -271,9 +279,11 @@ final class ChangeBuilder {
     private String reset(String word, String member) {
         Set<String> bundleNames = bundles.bundles().stream().map(PlannedBundle::name).filter(name -> name.isCalled(word)).map(BundleName::text)
                 .collect(Collectors.toSet());
-        List<Entry> named = accepted.entries().stream().filter(entry -> word.equals(entry.subject().key()) || switch (entry.subject().kind()) {
-            case SETTING -> entry.subject().name().equals(word.replaceFirst("^--", ""));
-            case JAR, STATE -> entry.subject().name().equals(word) || bundleNames.contains(entry.subject().name());
+        String flag = word.replaceFirst("^--", "");
+        List<Entry> named = accepted.entries().stream().filter(entry -> word.equals(entry.subject().key()) || switch (entry.subject().withoutSwitch().kind()) {
+            case SETTING -> entry.subject().name().equals(flag);
+            case JAR, STATE -> entry.subject().name().equals(word) || bundleNames.contains(entry.subject().withoutSwitch().name())
+                    || !flag.isEmpty() && entry.subject().withoutSwitch().equals(ChoiceSubject.setting(flag).withoutSwitch());
             case ENGINE -> word.equals("storage");
             case RELEASE -> false;
         }).toList();
@@ -281,12 +291,12 @@ final class ChangeBuilder {
         if (own.isEmpty()) {
             throw new IllegalArgumentException((member.isEmpty() ? "the cluster has no choice for " : member + " has no exception for ") + word.split("=", 2)[0]
                     + (named.isEmpty() || !member.isEmpty() ? "" : "; to remove an exception, add --member " + named.getFirst().member()));
-        } else if (own.size() > 1 && own.stream().anyMatch(entry -> entry.subject().kind() == Kind.SETTING)) {
+        } else if (own.size() > 1 && own.stream().anyMatch(entry -> entry.subject().withoutSwitch().kind() == Kind.SETTING)) {
             throw new IllegalArgumentException(word + " may be " + own.stream().map(entry -> entry.subject().key()).collect(Collectors.joining(" or ")));
         }
         own.forEach(entry -> choose(entry.subject(), member, Optional.empty()));
-        COMPACTION.stream().map(ChoiceSubject::setting).filter(flag -> accepted.find(flag, member).isPresent())
-                .filter(_ -> COMPACTION.contains(own.getFirst().subject().name())).forEach(flag -> choose(flag, member, Optional.empty()));
+        COMPACTION.stream().map(ChoiceSubject::setting).filter(part -> accepted.find(part, member).isPresent())
+                .filter(_ -> COMPACTION.contains(own.getFirst().subject().name())).forEach(part -> choose(part, member, Optional.empty()));
         // Without its choice, a member would report the installation's version while it runs the jars of the release.
         own.stream().filter(entry -> entry.subject().kind() == Kind.RELEASE).flatMap(release -> jarsOfRelease(release.value(), member))
                 .forEach(jar -> choose(jar, member, Optional.empty()));
@@ -313,7 +323,7 @@ final class ChangeBuilder {
         Rollout target = UndoTarget.find(view.record(), arguments.number());
         undoes = target.request().number();
         List<ChoiceEdit> changes = UndoTarget.changes(target);
-        changes.forEach(edit -> choose(edit.subject(), edit.member(), edit.before()));
+        changes.forEach(edit -> edit(edit.subject(), edit.member(), edit.before()));
         if (changes.isEmpty()) {
             // The history still has to mark it as undone. A later rollout may have changed its subjects.
             target.request().edits().forEach(edit -> choose(edit.subject(), edit.member(), accepted.find(edit.subject(), edit.member())));
@@ -388,7 +398,9 @@ final class ChangeBuilder {
 
     /** Flags are checked together, because one may depend on another. A refusal is assigned to the line of the flag that it names. */
     private void applySettings(List<FileChoice> lines, String member, Path file) {
-        List<FileChoice> own = lines.stream().filter(line -> line.subject().kind() == Kind.SETTING && line.member().equals(member)).toList();
+        // An export of the release 0.4.0 may have a switch and its bundle, whose line has counted.
+        List<FileChoice> own = lines.stream().filter(line -> line.subject().kind() == Kind.SETTING && line.member().equals(member))
+                .filter(line -> !edits.containsKey(List.of(line.subject().withoutSwitch(), member))).toList();
         Map<ChoiceSubject, String> ofAll = lines.stream().filter(line -> line.subject().equals(MODE) && line.member().equals(ClusterChoices.ALL_MEMBERS))
                 .collect(Collectors.toMap(FileChoice::subject, FileChoice::value));
         try {

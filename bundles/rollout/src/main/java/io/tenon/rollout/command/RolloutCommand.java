@@ -15,7 +15,6 @@ import io.tenon.rollout.record.ChangeRequest;
 import io.tenon.rollout.record.ChoiceSubject;
 import io.tenon.rollout.record.ChoiceSubject.Kind;
 import io.tenon.rollout.record.ClusterChoices.Entry;
-import io.tenon.rollout.record.JarValue;
 import io.tenon.rollout.record.PeerView;
 import io.tenon.rollout.record.PeerView.Presence;
 import io.tenon.rollout.record.Rollout;
@@ -27,7 +26,6 @@ import io.tenon.rollout.report.RolloutRow;
 import io.tenon.rollout.report.RowJson;
 import io.tenon.rollout.rules.RolloutPlan;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -259,31 +257,6 @@ public final class RolloutCommand {
         } catch (IllegalArgumentException malformed) {
             return Form.of(words.getFirst()).map(form -> List.of(form.word(), HIDDEN)).orElse(List.of(HIDDEN));
         }
-    }
-
-    /**
-     * The warning for a local change that a choice of the cluster will replace at the member's next start. A choice that the member has not adopted, for
-     * example because of a lock, replaces nothing.
-     *
-     * @param change the key of a subject, and its new value unless it is reset. The value of a jar is its path
-     */
-    public List<String> overrides(List<String> change) {
-        RolloutView view = rollouts.view();
-        String self = view.name(view.self());
-        Map<ChoiceSubject, String> problems = view.member(view.self()).flatMap(PeerView::report).map(report -> report.status().problems()).orElse(Map.of());
-        return view.record().accepted().of(self).entrySet().stream()
-                .filter(choice -> choice.getKey().key().equals(change.getFirst()) && !problems.containsKey(choice.getKey()))
-                .filter(choice -> replaces(choice.getKey(), choice.getValue(), change.stream().skip(1).findFirst()))
-                .map(choice -> RolloutAnswers.row("the cluster's choice for " + choice.getKey() + " is '" + choice.getValue() + "', and replaces this change "
-                        + "at the next start; use 'rollout' instead, with --member " + self + " for this member alone")).toList();
-    }
-
-    private boolean replaces(ChoiceSubject subject, String chosen, Optional<String> local) {
-        if (subject.kind() != Kind.JAR) {
-            return !local.equals(Optional.of(chosen));
-        }
-        JarValue jar = JarValue.parse(chosen);
-        return !jars.isSuperseded(subject.name(), jar) && !local.map(Path::of).flatMap(jars::identify).equals(Optional.of(jar));
     }
 
     /** The lines for {@code diag}. Never blocks. */

@@ -3,36 +3,32 @@ package io.tenon.rollout.member;
 import static io.tenon.rollout.member.ChangeFailedException.requireDone;
 
 import io.tenon.api.deploy.BundleChoices;
-import io.tenon.api.deploy.BundleChoices.Lifetime;
-import io.tenon.api.deploy.PlannedBundle;
-import io.tenon.api.deploy.PlannedBundle.RunState;
+import io.tenon.api.deploy.ChoiceStatus;
 import io.tenon.rollout.code.CodeRefusedException;
 import io.tenon.rollout.code.SignedJars;
 import io.tenon.rollout.record.ChoiceEdit;
 import io.tenon.rollout.record.ChoiceSubject;
 import io.tenon.rollout.record.ChoiceSubject.Kind;
+import io.tenon.rollout.record.ClusterChoices;
 import io.tenon.rollout.record.ClusterRecord;
 import io.tenon.rollout.record.JarValue;
 import io.tenon.rollout.rules.MemberTask;
 import java.io.IOException;
-import java.util.HashSet;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Collectors;
 
 /**
- * Changes this member through its plan of bundles (ADR 17): for a trial until the next start, and as a kept choice once the cluster has accepted it. Removals
- * come first, in the reverse order of the kinds, and then the new values. The methods block. Used by one thread.
+ * Hands the cluster's choices to the kernel (ADR 101): on trial until the next start, and for good once the cluster has accepted them. Jars come first, then
+ * the settings together, the states, and the engine. The methods block. Used by one thread.
  */
 final class ChangeApplier {
-    private static final Logger LOG = LoggerFactory.getLogger(ChangeApplier.class);
-
     private final MemberParts member;
     private final MemberValues values;
     private final BundleChoices choices;
@@ -43,139 +39,103 @@ final class ChangeApplier {
         choices = values.choices();
     }
 
-    /** Ends at the first failure. The caller has checked the change. */
-    void tryOut(SortedMap<ChoiceSubject, Optional<String>> change, BooleanSupplier isWanted) throws ChangeFailedException, InterruptedException {
-        for (ChoiceSubject subject : removals(change)) {
-            remove(subject);
+    /**
+     * Ends at the first failure. The caller has checked the change.
+     *
+     * @param target the cluster's choices with the change
+     */
+    void tryOut(SortedMap<ChoiceSubject, Optional<String>> change, ClusterChoices target, BooleanSupplier isWanted)
+            throws ChangeFailedException, InterruptedException {
+        var translation = new ChoiceTranslation(target, values.config().name());
+        for (ChoiceSubject jar : subjects(Kind.JAR, change)) {
+            try {
+                requireDone(choices.tryOut(translation.ofJar(jar, member.fileFor(jar.name(), change.get(jar)))));
+            } catch (CodeRefusedException | IOException refused) {
+                throw new ChangeFailedException(refused);
+            }
         }
-        for (var jar : valuesOf(Kind.JAR, change).entrySet()) {
-            tryJar(jar.getKey(), JarValue.parse(jar.getValue()), change);
+        requireDone(choices.tryOut(subjects(Kind.SETTING, change).stream().flatMap(flag -> translation.of(flag).stream()).toList()));
+        for (ChoiceSubject state : subjects(Kind.STATE, change)) {
+            requireDone(choices.tryOut(translation.of(state)));
         }
-        if (!valuesOf(Kind.SETTING, change).isEmpty()) {
-            requireDone(choices.set(valuesOf(Kind.SETTING, change), Lifetime.UNTIL_RESTART));
-        }
-        for (var state : valuesOf(Kind.STATE, change).entrySet()) {
-            setState(state.getKey(), state.getValue(), Lifetime.UNTIL_RESTART);
-        }
-        for (String engine : valuesOf(Kind.ENGINE, change).values()) {
+        for (String engine : valueOf(ChoiceSubject.ENGINE, change)) {
             member.engine().swap(engine, isWanted);
         }
     }
 
-    private static List<ChoiceSubject> removals(SortedMap<ChoiceSubject, Optional<String>> change) {
-        return change.keySet().stream().filter(subject -> change.get(subject).isEmpty()).toList().reversed();
+    /** Removals come first, because the successor of a bundle may need its flags or its port. */
+    private static List<ChoiceSubject> subjects(Kind kind, SortedMap<ChoiceSubject, Optional<String>> change) {
+        return change.keySet().stream().filter(subject -> subject.withoutSwitch().kind() == kind)
+                .sorted(Comparator.comparing(subject -> change.get(subject).isPresent())).toList();
     }
 
-    /** By the names of their subjects. */
-    private static Map<String, String> valuesOf(Kind kind, Map<ChoiceSubject, Optional<String>> change) {
-        Map<String, String> ofKind = new TreeMap<>();
-        change.forEach((subject, value) -> value.filter(_ -> subject.kind() == kind).ifPresent(text -> ofKind.put(subject.name(), text)));
-        return ofKind;
+    private static List<String> valueOf(ChoiceSubject subject, Map<ChoiceSubject, Optional<String>> change) {
+        return change.getOrDefault(subject, Optional.empty()).stream().toList();
     }
 
-    private void remove(ChoiceSubject subject) throws ChangeFailedException {
-        Optional<BundleChoices.KeptChoice> kept = values.kept(subject);
-        if (kept.isPresent()) {
-            requireDone(choices.reset(kept.get()));
-        }
-    }
-
-    private void tryJar(String name, JarValue value, Map<ChoiceSubject, Optional<String>> change) throws ChangeFailedException {
-        Optional<PlannedBundle> bundle = values.bundle(name);
-        if (bundle.flatMap(values::jar).equals(Optional.of(value)) || member.isSuperseded(name, value)) {
-            return;
-        }
-        // An update until the next start would turn an absent bundle on.
-        boolean staysOff = bundle.filter(known -> known.now().state() == RunState.ABSENT).isPresent()
-                && !change.getOrDefault(ChoiceSubject.state(name), Optional.empty()).equals(Optional.of(ChoiceSubject.RUNNING));
-        try {
-            SignedJars.Jar jar = member.obtain(name, value);
-            if (!staysOff) {
-                requireDone(choices.update(jar.name().symbolicName(), jar.file(), Lifetime.UNTIL_RESTART));
-            }
-        } catch (CodeRefusedException | IOException refused) {
-            throw new ChangeFailedException(refused);
-        }
-    }
-
-    private void setState(String name, String state, Lifetime lifetime) throws ChangeFailedException {
-        PlannedBundle bundle = values.bundle(name).orElseThrow(() -> new ChangeFailedException("there is no bundle " + name));
-        if (lifetime == Lifetime.KEPT || !MemberValues.state(bundle).equals(state)) {
-            String symbolicName = bundle.name().symbolicName();
-            requireDone(state.equals(ChoiceSubject.RUNNING) ? choices.start(symbolicName, lifetime) : choices.stop(symbolicName, lifetime));
-        }
-    }
-
-    /** @param adopted the choices that the member had before the trial, which may have removed some of them */
-    void revert(MemberTask.Revert task, Map<ChoiceSubject, String> adopted, ClusterRecord record) throws ChangeFailedException, InterruptedException {
-        SortedMap<ChoiceSubject, Optional<String>> removed = new TreeMap<>();
-        task.subjects().stream().filter(subject -> adopted.containsKey(subject) && !subject.name().isEmpty() && values.kept(subject).isEmpty())
-                .forEach(subject -> removed.put(subject, Optional.of(adopted.get(subject))));
-        Optional<String> failure = keep(removed, record).failed().values().stream().findFirst();
+    void revert(MemberTask.Revert task) throws ChangeFailedException, InterruptedException {
         if (task.subjects().contains(ChoiceSubject.ENGINE) && !task.formerEngine().isEmpty()) {
             member.engine().goBack(task.formerEngine());
         }
-        requireDone(choices.revert(kernelNames(task.subjects())));
-        if (failure.isPresent()) {
-            throw new ChangeFailedException(failure.get());
-        }
+        requireDone(choices.endTrial(task.subjects().stream().flatMap(subject -> ChoiceTranslation.subject(subject).stream()).collect(Collectors.toSet())));
     }
 
-    private Set<String> kernelNames(Set<ChoiceSubject> subjects) {
-        Set<String> names = new HashSet<>();
-        for (ChoiceSubject subject : subjects) {
-            switch (subject.kind()) {
-                case SETTING -> names.add(subject.name());
-                case JAR, STATE -> values.bundle(subject.name()).ifPresent(bundle -> names.add(bundle.name().symbolicName()));
-                case ENGINE, RELEASE -> { }
-            }
-        }
-        return names;
-    }
-
-    /** Keeps as much of the change as it can. */
-    MemberTask.Kept keep(SortedMap<ChoiceSubject, Optional<String>> change, ClusterRecord record) throws InterruptedException {
+    /**
+     * Keeps as much of the change as it can.
+     *
+     * @param adopted the choices that the member has had so far
+     */
+    MemberTask.Kept keep(SortedMap<ChoiceSubject, Optional<String>> change, ClusterRecord record, Map<ChoiceSubject, String> adopted)
+            throws InterruptedException {
         Keeping keeping = new Keeping();
+        var translation = new ChoiceTranslation(record.accepted(), values.config().name());
         SortedMap<ChoiceSubject, Optional<String>> allowed = new TreeMap<>(change);
         change.forEach((subject, value) -> member.policy().refusal(subject, value).ifPresent(reason -> keeping.refused.put(subject, reason)));
-        // Only a lock says that this member shall run without a jar. A missing key is an omission, which keepJar reports.
+        // Only a lock says that this member shall run without a jar. A missing key is an omission, which fileToKeep reports.
         keeping.refused.keySet().removeIf(subject -> subject.kind() == Kind.JAR && !member.policy().isLocked(subject));
         allowed.keySet().removeAll(keeping.refused.keySet());
-        for (ChoiceSubject subject : removals(allowed)) {
-            keeping.attempt(subject, () -> remove(subject));
+        for (ChoiceSubject jar : subjects(Kind.JAR, allowed)) {
+            keeping.attempt(jar, () -> requireDone(choices.adopt(translation.ofJar(jar, fileToKeep(jar, record, adopted)))));
         }
-        for (var jar : valuesOf(Kind.JAR, allowed).entrySet()) {
-            keeping.attempt(ChoiceSubject.jar(jar.getKey()), () -> keepJar(jar.getKey(), JarValue.parse(jar.getValue()), record));
-        }
-        Map<String, String> settings = valuesOf(Kind.SETTING, allowed);
-        settings.forEach((flag, value) -> values.kept(ChoiceSubject.setting(flag)).filter(own -> !own.choice().equals("set " + value)
-                && !value.equals(values.config().flags().get(flag))).ifPresent(own ->
-                LOG.warn("the cluster's choice replaces a kept value of this member flag={} kept=\"{}\" choice=\"{}\"", flag, own.choice(), value)));
+        List<ChoiceSubject> settings = subjects(Kind.SETTING, allowed);
         // Some values are valid only together. If one is at fault, the others are kept without it.
-        if (!settings.isEmpty() && !choices.set(settings, Lifetime.KEPT).isDone()) {
-            for (var flag : settings.entrySet()) {
-                keeping.attempt(ChoiceSubject.setting(flag.getKey()), () -> requireDone(choices.set(Map.ofEntries(flag), Lifetime.KEPT)));
+        if (!settings.isEmpty() && !choices.adopt(settings.stream().flatMap(flag -> translation.of(flag).stream()).toList()).isDone()) {
+            for (ChoiceSubject flag : settings) {
+                keeping.attempt(flag, () -> requireDone(choices.adopt(translation.of(flag))));
             }
         }
-        for (var state : valuesOf(Kind.STATE, allowed).entrySet()) {
-            keeping.attempt(ChoiceSubject.state(state.getKey()), () -> setState(state.getKey(), state.getValue(), Lifetime.KEPT));
-            keeping.addReasonOfJar(state.getKey());
+        for (ChoiceSubject state : subjects(Kind.STATE, allowed)) {
+            keeping.attempt(state, () -> requireDone(choices.adopt(translation.of(state))));
+            keeping.addReasonOfJar(state.name());
         }
-        for (String engine : valuesOf(Kind.ENGINE, allowed).values()) {
+        for (ChoiceSubject subject : allowed.keySet().stream().filter(adopted::containsKey).filter(keeping::hasSucceeded).toList()) {
+            keeping.attempt(subject, () -> dropFormerCopy(subject, adopted.get(subject)));
+        }
+        // A swap that the operator has made after the adoption is this member's own choice.
+        for (String engine : valueOf(ChoiceSubject.ENGINE, allowed).stream().filter(chosen -> !chosen.equals(adopted.get(ChoiceSubject.ENGINE))).toList()) {
             keeping.attempt(ChoiceSubject.ENGINE, () -> member.engine().swap(engine, () -> true));
         }
-        for (String release : valuesOf(Kind.RELEASE, allowed).values()) {
+        for (String release : valueOf(ChoiceSubject.RELEASE, allowed)) {
             record.accepted().of(values.config().name()).entrySet().stream()
                     .filter(jar -> jar.getKey().kind() == Kind.JAR && jar.getValue().startsWith(release + " "))
-                    .filter(jar -> !hasJar(jar.getKey().name(), JarValue.parse(jar.getValue()))).findFirst()
+                    .filter(jar -> values.keptFile(jar.getKey().name(), JarValue.parse(jar.getValue())).isEmpty())
+                    .filter(jar -> !member.isSuperseded(jar.getKey().name(), JarValue.parse(jar.getValue()))).findFirst()
                     .ifPresent(jar -> keeping.refused.put(ChoiceSubject.RELEASE, "it lacks the " + jar.getKey()));
         }
         return new MemberTask.Kept(keeping.refused, keeping.failed);
     }
 
-    private boolean hasJar(String name, JarValue value) {
-        return values.bundle(name).filter(bundle -> bundle.now().source() == PlannedBundle.JarSource.KEPT).flatMap(values::jar).equals(Optional.of(value))
-                || member.isSuperseded(name, value);
+    /** The release 0.4.0 has stored the cluster's choices as kept ones without an author. They would hide every later rollout. */
+    private void dropFormerCopy(ChoiceSubject subject, String adopted) throws ChangeFailedException {
+        for (ChoiceStatus kept : choices.choices()) {
+            if (kept.scope() == ChoiceStatus.Scope.KEPT && kept.subject().name().equals(subject.name()) && switch (kept.subject().kind()) {
+                case JAR -> subject.kind() == Kind.JAR && kept.value().equals(JarValue.parse(adopted).version());
+                case SETTING -> subject.kind() == Kind.SETTING && kept.author().isEmpty() && kept.value().equals(adopted);
+                case STATE -> subject.kind() == Kind.STATE && kept.author().isEmpty() && kept.value().equals("start") == adopted.equals(ChoiceSubject.RUNNING);
+            }) {
+                requireDone(choices.reset(kept.subject()));
+            }
+        }
     }
 
     /** The version in a record is only a peer's claim, until the signed jar with that digest confirms it. */
@@ -188,18 +148,25 @@ final class ChangeApplier {
         }
     }
 
-    private void keepJar(String name, JarValue value, ClusterRecord record) throws ChangeFailedException, CodeRefusedException, IOException {
-        // The signature was checked when the jar was kept. Its key may have been withdrawn since.
-        if (hasJar(name, value)) {
-            return;
+    /** Empty if the member needs no jar for this subject. */
+    private Optional<Path> fileToKeep(ChoiceSubject subject, ClusterRecord record, Map<ChoiceSubject, String> adopted)
+            throws ChangeFailedException, CodeRefusedException, IOException {
+        String name = subject.name();
+        Optional<JarValue> chosen = Optional.ofNullable(record.accepted().of(values.config().name()).get(subject)).map(JarValue::parse)
+                .filter(value -> !member.isSuperseded(name, value));
+        // The signature was checked when the jar was adopted. Its key may have been withdrawn since.
+        Optional<Path> known = chosen.filter(value -> value.toString().equals(adopted.get(subject))).flatMap(value -> values.keptFile(name, value));
+        if (chosen.isEmpty() || known.isPresent()) {
+            return known;
         }
+        JarValue value = chosen.get();
         SignedJars.Jar jar = member.requireUsable(name, value, fetch(value));
         Optional<JarValue> predecessor = record.history().reversed().stream().filter(rollout -> rollout.failure().isEmpty())
                 .flatMap(rollout -> rollout.request().edits().stream()).filter(edit -> edit.subject().equals(ChoiceSubject.jar(name))
                         && edit.after().equals(Optional.of(value.toString())) && !edit.before().equals(edit.after()))
                 .findFirst().flatMap(ChoiceEdit::before).map(JarValue::parse).filter(before -> isGenuine(name, before));
         values.jars().recordAdopted(jar, predecessor);
-        requireDone(choices.update(jar.name().symbolicName(), jar.file(), Lifetime.KEPT));
+        return Optional.of(jar.file());
     }
 
     /** A jar that this member cannot verify may be a fix of a shipped bundle, so that is a failure, which holds the start. */
@@ -228,6 +195,10 @@ final class ChangeApplier {
             } catch (ChangeFailedException | IOException failure) {
                 failed.put(subject, failure.getMessage());
             }
+        }
+
+        boolean hasSucceeded(ChoiceSubject subject) {
+            return !refused.containsKey(subject) && !failed.containsKey(subject);
         }
 
         /** An added bundle cannot run without its jar, so the reason for the missing jar is what the operator has to correct. */

@@ -1,24 +1,24 @@
 package io.tenon.rollout.member;
 
 import io.tenon.api.config.BadFlagException;
-import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flags;
-import io.tenon.api.deploy.BundleChoices.SettingsEffect;
-import io.tenon.api.deploy.PlannedBundle;
+import io.tenon.api.deploy.ChoiceEffect;
 import io.tenon.api.deploy.PlannedBundle.RunState;
+import io.tenon.api.deploy.RolledOutChoice;
 import io.tenon.rollout.code.CodeRefusedException;
-import io.tenon.rollout.code.SignedJars;
 import io.tenon.rollout.record.ChangeImpact;
 import io.tenon.rollout.record.ChoiceSubject;
 import io.tenon.rollout.record.ChoiceSubject.Kind;
+import io.tenon.rollout.record.ClusterChoices;
 import io.tenon.rollout.record.JarValue;
 import io.tenon.rollout.record.MemberCheck;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Finds out what one change would do to this member. It fetches the jars, and changes nothing else. Blocks. */
 final class ChangeChecker {
@@ -27,39 +27,48 @@ final class ChangeChecker {
     private final MemberParts member;
     private final MemberValues values;
     private final Map<ChoiceSubject, Optional<String>> change;
-    private final Map<String, String> settings = new TreeMap<>();
+    private final ChoiceTranslation translation;
+    private final List<RolledOutChoice> choices = new ArrayList<>();
+    /** By the name of a bundle. */
+    private final Map<String, String> signers = new HashMap<>();
+    private final Map<ChoiceSubject, String> replaced = new HashMap<>();
     private final List<String> steps = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private ChangeImpact impact = ChangeImpact.NONE;
 
-    private ChangeChecker(MemberParts member, Map<ChoiceSubject, Optional<String>> change) {
+    private ChangeChecker(MemberParts member, Map<ChoiceSubject, Optional<String>> change, ClusterChoices target) {
         this.member = member;
         this.values = member.values();
         this.change = change;
+        translation = new ChoiceTranslation(target, values.config().name());
     }
 
-    static MemberCheck check(MemberParts member, Map<ChoiceSubject, Optional<String>> change) {
-        ChangeChecker checker = new ChangeChecker(member, change);
+    /** @param target the cluster's choices with the change */
+    static MemberCheck check(MemberParts member, Map<ChoiceSubject, Optional<String>> change, ClusterChoices target) {
+        ChangeChecker checker = new ChangeChecker(member, change, target);
         change.forEach((subject, value) -> member.policy().refusal(subject, value).ifPresentOrElse(checker.problems::add, () -> checker.check(subject, value)));
-        checker.checkSettings();
+        if (checker.problems.isEmpty()) {
+            checker.checkEffect();
+        }
         if (checker.impact == ChangeImpact.CODE && checker.values.bundle("corruption").filter(bundle -> bundle.now().state() == RunState.RUNNING).isEmpty()) {
             checker.problems.add("the trial of a jar or an engine needs the bundle corruption to compare the data; run: rollout start corruption");
         }
-        return new MemberCheck(checker.impact, checker.steps, checker.problems.stream().distinct().toList());
+        return new MemberCheck(checker.impact, checker.steps, checker.problems.stream().distinct().toList(), checker.replaced);
     }
 
     private void check(ChoiceSubject subject, Optional<String> value) {
         try {
-            if (value.isEmpty()) {
-                checkRemoval(subject);
-                return;
-            }
             switch (subject.kind()) {
-                case JAR -> checkJar(subject.name(), JarValue.parse(value.get()));
-                case SETTING -> settings.put(subject.name(), value.get());
-                case STATE -> checkState(subject.name(), value.get());
-                case ENGINE -> checkEngine(value.get());
-                case RELEASE -> steps.add("reports the version " + value.get());
+                case JAR -> checkJar(subject, value);
+                case SETTING, STATE -> {
+                    if (subject.kind() == Kind.SETTING && value.isPresent() && bringsCode() && !values.config().flags().containsKey(subject.name())) {
+                        step(ChangeImpact.BUNDLE, "sets --" + subject.name() + " to '" + value.get() + "'");
+                    } else {
+                        choices.addAll(translation.of(subject));
+                    }
+                }
+                case ENGINE -> checkEngine(value);
+                case RELEASE -> value.ifPresent(version -> steps.add("reports the version " + version));
             }
         } catch (ChangeFailedException | CodeRefusedException | IOException refused) {
             problems.add(refused.getMessage());
@@ -76,85 +85,50 @@ final class ChangeChecker {
         return change.entrySet().stream().anyMatch(entry -> entry.getKey().kind() == Kind.JAR && entry.getValue().isPresent());
     }
 
-    private void checkRemoval(ChoiceSubject subject) {
-        if (values.kept(subject).isPresent()) {
-            boolean isPlain = subject.kind() == Kind.SETTING && DeclaredFlags.owner(subject.name()).isEmpty();
-            step(subject.kind() == Kind.JAR ? ChangeImpact.CODE : isPlain ? ChangeImpact.SETTING : ChangeImpact.BUNDLE,
-                    "drops the choice for " + subject + ", so its own configuration applies");
-            values.configured().apply(subject.name()).filter(_ -> subject.kind() == Kind.SETTING).flatMap(value -> refusalOfWrites(subject.name(), value))
-                    .ifPresent(problems::add);
+    private void checkJar(ChoiceSubject subject, Optional<String> value) throws CodeRefusedException, IOException {
+        String name = subject.name();
+        Optional<Path> file = member.fileFor(name, value);
+        choices.addAll(translation.ofJar(subject, file));
+        Optional<JarValue> jar = value.map(JarValue::parse);
+        if (jar.isPresent() && file.isEmpty()) {
+            steps.add("keeps the installation's " + name + ", which is not older than " + jar.get().version());
+        } else if (jar.isPresent() && values.keptFile(name, jar.get()).isEmpty()) {
+            boolean runs = values.bundle(name).filter(known -> known.now().state() != RunState.RUNNING).isEmpty();
+            signers.put(name, ", signed by " + member.obtain(name, jar.get()).signer()
+                    + (runs || change.containsKey(ChoiceSubject.state(name)) ? "" : "; it stays stopped"));
         }
     }
 
-    private void checkJar(String name, JarValue value) throws CodeRefusedException, IOException {
-        Optional<PlannedBundle> bundle = values.bundle(name);
-        if (bundle.flatMap(values::jar).equals(Optional.of(value)) && values.kept(ChoiceSubject.jar(name)).isPresent()) {
-            return;
-        } else if (member.isSuperseded(name, value)) {
-            steps.add("keeps the installation's " + name + ", which is not older than " + value.version());
-            return;
-        }
-        SignedJars.Jar jar = member.obtain(name, value);
-        boolean runs = bundle.filter(known -> known.now().state() != RunState.RUNNING).isEmpty();
-        step(ChangeImpact.CODE, bundle.map(known -> "updates " + name + " from " + known.now().version() + " to ").orElse("installs " + name + " ")
-                + value.version() + ", signed by " + jar.signer() + (runs || change.containsKey(ChoiceSubject.state(name)) ? "" : "; it stays stopped"));
-    }
-
-    private void checkState(String name, String state) throws ChangeFailedException {
-        Optional<PlannedBundle> bundle = values.bundle(name);
-        boolean runs = state.equals(ChoiceSubject.RUNNING);
-        if (bundle.isEmpty() && change.getOrDefault(ChoiceSubject.jar(name), Optional.empty()).isEmpty()) {
-            throw new ChangeFailedException("there is no bundle " + name);
-        } else if (bundle.isPresent()) {
-            ChangeFailedException.requireDone(values.choices().checkState(bundle.get().name().symbolicName(), runs ? RunState.RUNNING : RunState.STOPPED));
-        }
-        if (!bundle.map(MemberValues::state).equals(Optional.of(state))) {
-            step(ChangeImpact.BUNDLE, (runs ? "starts " : "stops ") + name);
+    private void checkEngine(Optional<String> engine) throws ChangeFailedException {
+        if (engine.isPresent() && !values.engine().equals(engine)) {
+            step(ChangeImpact.CODE, bringsCode() && !member.engine().swaps().engines().contains(engine.get()) ? "swaps the storage engine to " + engine.get()
+                    : member.engine().check(engine.get()));
         }
     }
 
-    private void checkEngine(String engine) throws ChangeFailedException {
-        if (!values.engine().equals(Optional.of(engine))) {
-            step(ChangeImpact.CODE, bringsCode() && !member.engine().swaps().engines().contains(engine) ? "swaps the storage engine to " + engine
-                    : member.engine().check(engine));
+    private void checkEffect() {
+        try {
+            ChoiceEffect effect = values.choices().check(choices);
+            effect.steps().forEach(step -> step(switch (step.action()) {
+                case SET -> ChangeImpact.SETTING;
+                case RESTART, START, STOP -> ChangeImpact.BUNDLE;
+                case UPDATE -> ChangeImpact.CODE;
+            }, step.text() + (step.action() == ChoiceEffect.Action.UPDATE ? signers.getOrDefault(step.name(), "") : "")));
+            steps.addAll(effect.notes());
+            problems.addAll(effect.refusals());
+            Optional.ofNullable(effect.values().get(QUOTA)).flatMap(this::refusalOfQuota).ifPresent(problems::add);
+            change.keySet().forEach(subject -> ChoiceTranslation.subject(subject).map(effect.replaced()::get).ifPresent(flag -> replaced.put(subject, flag)));
+        } catch (BadFlagException refused) {
+            problems.add(refused.getMessage());
         }
     }
 
     /** A trial of such a quota would stop the writes of the whole cluster until it has failed. */
-    private Optional<String> refusalOfWrites(String flag, String value) {
-        if (!flag.equals(QUOTA) || value.equals(values.config().flags().get(flag))) {
-            return Optional.empty();
-        }
+    private Optional<String> refusalOfQuota(String value) {
         // The quota 0 stands for the default.
-        long limitBytes = Flags.parse(Map.of(flag, value)).storage().quotaBytes();
+        long limitBytes = Flags.parse(Map.of(QUOTA, value)).storage().quotaBytes();
         long neededBytes = values.board().read().running().map(running -> running.storage().inUseBytes()).orElse(0L);
-        return Optional.of("--" + flag + "=" + value + " would refuse the writes of clients; it has to be above " + neededBytes + " bytes")
-                .filter(_ -> limitBytes <= neededBytes);
-    }
-
-    private void checkSettings() {
-        Map<String, String> now = values.config().flags();
-        List<String> ofNewCode = settings.keySet().stream().filter(flag -> bringsCode() && !now.containsKey(flag)).toList();
-        ofNewCode.forEach(flag -> step(ChangeImpact.BUNDLE, "sets --" + flag + " to '" + settings.remove(flag) + "'"));
-        if (settings.isEmpty()) {
-            return;
-        }
-        try {
-            SettingsEffect effect = values.choices().checkSettings(settings);
-            effect.values().entrySet().stream().filter(flag -> !flag.getValue().equals(now.get(flag.getKey()))).forEach(flag ->
-                    step(ChangeImpact.SETTING, "sets --" + flag.getKey() + " from '" + now.get(flag.getKey()) + "' to '" + flag.getValue() + "'"));
-            effect.values().forEach((flag, value) -> refusalOfWrites(flag, value).ifPresent(problems::add));
-            effect.unprotected().forEach((bundle, refusal) -> {
-                if (!Optional.of(ChoiceSubject.RUNNING).equals(change.get(ChoiceSubject.state(bundle)))) {
-                    problems.add(refusal);
-                }
-            });
-            if (!effect.restarts().isEmpty()) {
-                step(ChangeImpact.BUNDLE, "starts, stops or restarts " + String.join(", ", effect.restarts()));
-            }
-            steps.addAll(effect.notes());
-        } catch (BadFlagException refused) {
-            problems.add(refused.getMessage());
-        }
+        return Optional.of("--" + QUOTA + "=" + value + " would refuse the writes of clients; it has to be above " + neededBytes + " bytes")
+                .filter(_ -> limitBytes > 0 && limitBytes <= neededBytes && !value.equals(values.config().flags().get(QUOTA)));
     }
 }

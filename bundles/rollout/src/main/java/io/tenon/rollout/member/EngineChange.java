@@ -1,14 +1,19 @@
 package io.tenon.rollout.member;
 
-import io.tenon.api.deploy.BundleChoices.Lifetime;
+import io.tenon.api.deploy.ChoiceStatus;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
+import io.tenon.api.deploy.ChoiceStatus.Subject;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.PlannedBundle;
+import io.tenon.api.deploy.PlannedBundle.RunState;
+import io.tenon.api.deploy.RolledOutChoice;
 import io.tenon.api.swap.EngineSwaps;
 import io.tenon.api.swap.SwapPhase;
 import io.tenon.api.swap.SwapPlan;
 import io.tenon.api.swap.SwapProgress;
 import io.tenon.api.swap.SwapRefusedException;
 import io.tenon.api.text.Sizes;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -41,9 +46,10 @@ public record EngineChange(EngineSwaps swaps, MemberValues values) {
         if (values.engine().equals(Optional.of(engine))) {
             return;
         }
-        Set<String> started = swaps.engines().contains(engine) ? Set.of() : Set.of(provider(engine).name().symbolicName());
-        for (String bundle : started) {
-            ChangeFailedException.requireDone(values.choices().start(bundle, Lifetime.UNTIL_RESTART));
+        Set<Subject> started = swaps.engines().contains(engine) ? Set.of() : Set.of(new Subject(ChoiceStatus.Kind.STATE, provider(engine).name().text()));
+        for (Subject bundle : started) {
+            ChangeFailedException.requireDone(values.choices().tryOut(
+                    List.of(new RolledOutChoice(bundle, Scope.EXCEPTION, Optional.of(RunState.RUNNING.name()), "the swap of a rollout", List.of()))));
         }
         Optional<ChangeFailedException> failure = Optional.empty();
         try {
@@ -52,7 +58,7 @@ public record EngineChange(EngineSwaps swaps, MemberValues values) {
             failure = Optional.of(failed);
         }
         // The plan of bundles keeps the engine running as long as it has the data.
-        DeployOutcome released = values.choices().revert(started);
+        DeployOutcome released = values.choices().endTrial(started);
         if (failure.isPresent()) {
             throw failure.get();
         }

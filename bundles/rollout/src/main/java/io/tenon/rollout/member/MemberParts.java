@@ -5,6 +5,7 @@ import io.tenon.rollout.code.SignedJars;
 import io.tenon.rollout.peer.JarTransfer;
 import io.tenon.rollout.record.JarValue;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /** The parts of this member that the check and the making of a change both need. */
@@ -13,6 +14,17 @@ public record MemberParts(MemberValues values, MemberPolicy policy, EngineChange
     /** True if the installation has this version of the bundle or a newer one. The choice then has no effect. */
     boolean isSuperseded(String bundle, JarValue value) {
         return values.jars().isSuperseded(bundle, value);
+    }
+
+    /** The file for a trial of this value. Empty for a removal, and if the choice has no effect. Blocks. */
+    Optional<Path> fileFor(String bundle, Optional<String> value) throws CodeRefusedException, IOException {
+        Optional<JarValue> needed = value.map(JarValue::parse).filter(jar -> !isSuperseded(bundle, jar));
+        if (needed.isEmpty()) {
+            return Optional.empty();
+        }
+        // The key of a jar that the member has kept may have been withdrawn since.
+        Optional<Path> kept = values.keptFile(bundle, needed.get());
+        return kept.isPresent() ? kept : Optional.of(obtain(bundle, needed.get()).file());
     }
 
     /** The jar of a choice, if this member accepts it now. Blocks. */

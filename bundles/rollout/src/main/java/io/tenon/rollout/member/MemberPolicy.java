@@ -71,7 +71,7 @@ public record MemberPolicy(Set<String> locked, boolean acceptsCode) {
     /** The word itself, and the bundles that declare a flag of that name or start with it. A bundle such as backup-s3 counts as a part of backup. */
     private static Stream<String> bundlesOf(String word) {
         Stream<String> started = DeclaredFlags.bundles().stream().filter(declared -> declared.startingFlags().contains(word)).map(BundleFlags::bundle);
-        return Stream.of(Stream.of(word), DeclaredFlags.owner(word).stream(), started).flatMap(names -> names);
+        return Stream.of(Stream.of(word), DeclaredFlags.owner(word).stream(), DeclaredFlags.switchedBy(word).stream(), started).flatMap(names -> names);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.tenon.rollout.member;
 
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.BundleChoices;
 import io.tenon.api.deploy.PlannedBundle;
@@ -9,19 +10,15 @@ import io.tenon.api.status.StatusBoard;
 import io.tenon.rollout.code.SignedJars;
 import io.tenon.rollout.record.ChoiceSubject;
 import io.tenon.rollout.record.JarValue;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.osgi.framework.Version;
 
-/**
- * Reads what this member runs now. Thread-safe. The first look at an added jar blocks on the disk.
- *
- * @param configured returns the value with which a flag was started, without any choice
- */
-public record MemberValues(NodeConfig config, BundleChoices choices, StatusBoard board, SignedJars jars, Function<String, Optional<String>> configured) {
+/** Reads what this member runs now. Thread-safe. The first look at an added jar blocks on the disk. */
+public record MemberValues(NodeConfig config, BundleChoices choices, StatusBoard board, SignedJars jars) {
     private static final Pattern VERSION = Pattern.compile("\\d{1,9}\\.\\d{1,9}\\.\\d{1,9}");
 
     /**
@@ -32,7 +29,7 @@ public record MemberValues(NodeConfig config, BundleChoices choices, StatusBoard
     public Map<ChoiceSubject, String> all(Map<ChoiceSubject, String> adopted) {
         Map<ChoiceSubject, String> values = new TreeMap<>();
         config.flags().forEach((flag, value) -> {
-            if (TravelRules.isCompared(flag, value)) {
+            if (TravelRules.isCompared(flag, value) && DeclaredFlags.switchedBy(flag).isEmpty()) {
                 values.put(ChoiceSubject.setting(flag), value);
             }
         });
@@ -45,6 +42,9 @@ public record MemberValues(NodeConfig config, BundleChoices choices, StatusBoard
             jar(bundle).map(JarValue::toString).or(() -> Optional.ofNullable(adopted.get(ChoiceSubject.jar(name)))
                     .filter(chosen -> jars.isSuperseded(name, JarValue.parse(chosen)))).ifPresent(value -> values.put(ChoiceSubject.jar(name), value));
         }
+        // A record of the release 0.4.0 may have a choice for a switch, which is met if its bundle has that state.
+        adopted.keySet().stream().filter(subject -> !subject.withoutSwitch().equals(subject))
+                .forEach(flag -> values.put(flag, String.valueOf(ChoiceSubject.RUNNING.equals(values.get(flag.withoutSwitch())))));
         engine().ifPresent(engine -> values.put(ChoiceSubject.ENGINE, engine));
         patchRelease(adopted).or(jars::installationVersion).ifPresent(release -> values.put(ChoiceSubject.RELEASE, release));
         return values;
@@ -74,13 +74,8 @@ public record MemberValues(NodeConfig config, BundleChoices choices, StatusBoard
         return board.read().running().map(running -> running.storage().engine());
     }
 
-    /** The member's kept choice of a subject, whether a rollout or its operator has made it. */
-    Optional<BundleChoices.KeptChoice> kept(ChoiceSubject subject) {
-        return choices.kept().stream().filter(kept -> kept.name().equals(subject.name()) && switch (subject.kind()) {
-            case JAR -> kept.choice().startsWith("update");
-            case SETTING -> kept.choice().startsWith("set");
-            case STATE -> kept.choice().equals("start") || kept.choice().equals("stop");
-            case ENGINE, RELEASE -> false;
-        }).findFirst();
+    /** The member's own copy of a jar, if a lasting choice or a trial has selected it. */
+    Optional<Path> keptFile(String name, JarValue value) {
+        return bundle(name).filter(bundle -> bundle.now().source() == JarSource.KEPT && jar(bundle).equals(Optional.of(value))).map(bundle -> bundle.now().file());
     }
 }

@@ -10,9 +10,11 @@ import io.tenon.rollout.probe.MemberProbe;
 import io.tenon.rollout.record.ChangeImpact;
 import io.tenon.rollout.record.ChangeRequest;
 import io.tenon.rollout.record.ChoiceSubject;
+import io.tenon.rollout.record.ClusterChoices;
 import io.tenon.rollout.record.ClusterRecord;
 import io.tenon.rollout.record.MemberCheck;
 import io.tenon.rollout.record.Rollout;
+import io.tenon.rollout.record.RolloutView;
 import io.tenon.rollout.rules.DataComparison;
 import io.tenon.rollout.rules.MemberTask;
 import io.tenon.rollout.rules.ProbeResult;
@@ -46,7 +48,14 @@ public final class TaskRunner {
      * @param adopted  the choices that the member has kept so far
      * @param isWanted false once the trial that the task belongs to has to go back
      */
-    public record Context(ClusterRecord record, Map<ChoiceSubject, String> adopted, BooleanSupplier isWanted) {
+    public record Context(RolloutView view, Map<ChoiceSubject, String> adopted, BooleanSupplier isWanted) {
+        ClusterRecord record() {
+            return view.record();
+        }
+
+        ClusterChoices target(String request) {
+            return view.target(request).orElseThrow(() -> new IllegalStateException("the request has ended"));
+        }
     }
 
     private interface Change {
@@ -77,13 +86,14 @@ public final class TaskRunner {
     private Optional<MemberTask.Result> perform(MemberTask task, Context context) throws InterruptedException {
         return switch (task) {
             case MemberTask.Check check -> {
-                discardJars(context.record);
-                yield Optional.of(new MemberTask.Checked(ChangeChecker.check(member, check.change())));
+                discardJars(context.record());
+                yield Optional.of(new MemberTask.Checked(ChangeChecker.check(member, check.change(), context.target(check.request()))));
             }
             case MemberTask.Apply(var change) -> {
                 probe.begin();
                 Thread.sleep(BASELINE_MILLIS);
-                yield Optional.of(audited("rollout try", change.keySet(), context, () -> applier.tryOut(change, context.isWanted)));
+                yield Optional.of(audited("rollout try", change.keySet(), context,
+                        () -> applier.tryOut(change, context.target(context.record().running().map(Rollout::id).orElse("")), context.isWanted)));
             }
             case MemberTask.Probe _ -> Optional.of(new MemberTask.Probed(probe.probe()));
             case MemberTask.Compare(var depth) ->
@@ -91,7 +101,7 @@ public final class TaskRunner {
             case MemberTask.Revert revert -> {
                 boolean hadSpace = probe.hadSpace();
                 probe.end();
-                var reverted = audited("rollout revert", revert.subjects(), context, () -> applier.revert(revert, context.adopted, context.record));
+                var reverted = audited("rollout revert", revert.subjects(), context, () -> applier.revert(revert));
                 if (hadSpace) {
                     probe.disarmNoSpace();
                 }
@@ -123,12 +133,12 @@ public final class TaskRunner {
         List<ChoiceSubject> changed = task.change().keySet().stream()
                 .filter(subject -> !task.change().get(subject).equals(Optional.ofNullable(context.adopted.get(subject)))).toList();
         Optional<ClientCall> call = Optional.of(changed).filter(subjects -> !subjects.isEmpty()).map(subjects -> announce("rollout keep", subjects, context));
-        MemberTask.Kept kept = applier.keep(task.change(), context.record);
+        MemberTask.Kept kept = applier.keep(task.change(), context.record(), context.adopted);
         Stream.of(kept.refused(), kept.failed()).forEach(problems -> problems.forEach((subject, reason) ->
                 LOG.warn("this member has not adopted a choice of the cluster choice={} reason=\"{}\"", subject.key(), reason)));
         call.ifPresent(announced -> report(announced, changed.stream().flatMap(subject -> Stream.of(kept.refused(), kept.failed())
                 .filter(problems -> problems.containsKey(subject)).map(problems -> problems.get(subject))).findFirst()));
-        discardJars(context.record);
+        discardJars(context.record());
         return kept;
     }
 
@@ -156,8 +166,8 @@ public final class TaskRunner {
 
     /** The author is that of the newest rollout with one of these subjects. */
     private ClientCall announce(String operation, Collection<ChoiceSubject> subjects, Context context) {
-        Optional<ChangeRequest> request = Stream.concat(context.record.running().stream(), context.record.history().reversed().stream())
-                .filter(rollout -> !operation.endsWith("keep") || (rollout.failure().isEmpty() && context.record.ended(rollout.id()).isPresent()))
+        Optional<ChangeRequest> request = Stream.concat(context.record().running().stream(), context.record().history().reversed().stream())
+                .filter(rollout -> !operation.endsWith("keep") || (rollout.failure().isEmpty() && context.record().ended(rollout.id()).isPresent()))
                 .map(Rollout::request).filter(asked -> asked.edits().stream().anyMatch(edit -> subjects.contains(edit.subject()))).findFirst();
         String subject = request.map(asked -> "rollout=" + asked.number() + " ").orElse("")
                 + "choices=" + subjects.stream().sorted().map(ChoiceSubject::key).collect(Collectors.joining(","));

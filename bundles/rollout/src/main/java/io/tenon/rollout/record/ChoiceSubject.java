@@ -1,5 +1,6 @@
 package io.tenon.rollout.record;
 
+import io.tenon.api.config.DeclaredFlags;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Objects;
@@ -48,6 +49,11 @@ public record ChoiceSubject(Kind kind, String name) implements Comparable<Choice
 
     public static ChoiceSubject state(String bundle) {
         return new ChoiceSubject(Kind.STATE, bundle);
+    }
+
+    /** The state of a bundle in the place of its switch, such as {@code api-v2} for {@code enable-v2}; otherwise this subject. */
+    public ChoiceSubject withoutSwitch() {
+        return kind == Kind.SETTING ? DeclaredFlags.switchedBy(name).map(ChoiceSubject::state).orElse(this) : this;
     }
 
     /** The opposite of {@link #key}. */

@@ -18,8 +18,13 @@ public record ClusterChoices(List<Entry> entries) {
     public static final int MAX_CHARS = 96 << 10;
 
     /** @param member the name of the member that has this exception, or {@link #ALL_MEMBERS} */
-    public record Entry(ChoiceSubject subject, String member, String value) {
+    public record Entry(ChoiceSubject subject, String member, String value, ChoiceOrigin origin) {
+        public Entry(ChoiceSubject subject, String member, String value) {
+            this(subject, member, value, ChoiceOrigin.UNKNOWN);
+        }
+
         public Entry {
+            origin = Objects.requireNonNullElse(origin, ChoiceOrigin.UNKNOWN);
             Objects.requireNonNull(member, "member");
             requireValid(subject, value);
         }
@@ -46,15 +51,23 @@ public record ClusterChoices(List<Entry> entries) {
 
     /** The value of exactly this entry. */
     public Optional<String> find(ChoiceSubject subject, String member) {
-        return entries.stream().filter(entry -> entry.subject.equals(subject) && entry.member.equals(member)).map(Entry::value).findFirst();
+        return entry(subject, member).map(Entry::value);
+    }
+
+    public Optional<Entry> entry(ChoiceSubject subject, String member) {
+        return entries.stream().filter(entry -> entry.subject.equals(subject) && entry.member.equals(member)).findFirst();
+    }
+
+    /** The entries for all members, and the exceptions of one. */
+    public List<Entry> concerning(String member) {
+        return entries.stream().filter(entry -> entry.member.equals(ALL_MEMBERS) || entry.member.equals(member)).toList();
     }
 
     /** The values that hold for a member: its exceptions, and otherwise those of all members. */
     public SortedMap<ChoiceSubject, String> of(String member) {
         SortedMap<ChoiceSubject, String> values = new TreeMap<>();
         // An exception is sorted after the entry for all members.
-        entries.stream().filter(entry -> entry.member.equals(ALL_MEMBERS) || entry.member.equals(member))
-                .forEach(entry -> values.put(entry.subject, entry.value));
+        concerning(member).forEach(entry -> values.put(entry.subject, entry.value));
         return values;
     }
 
@@ -68,7 +81,7 @@ public record ClusterChoices(List<Entry> entries) {
         List<Entry> result = new ArrayList<>(entries);
         for (ChoiceEdit edit : edits) {
             result.removeIf(entry -> entry.subject.equals(edit.subject()) && entry.member.equals(edit.member()));
-            edit.after().ifPresent(value -> result.add(new Entry(edit.subject(), edit.member(), value)));
+            edit.after().ifPresent(value -> result.add(new Entry(edit.subject(), edit.member(), value, edit.origin())));
         }
         return new ClusterChoices(result);
     }

@@ -2,6 +2,7 @@ package io.tenon.rollout.record;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The cluster as one member sees it.
@@ -23,5 +24,13 @@ public record RolloutView(long self, long leader, ClusterRecord record, List<Pee
     /** The name of a member, also of one that was removed. */
     public String name(long id) {
         return member(id).map(PeerView::name).orElseGet(() -> Long.toHexString(id));
+    }
+
+    /** The choices that the cluster will have if it accepts a request, which runs or is planned. Empty if the request has ended or was withdrawn. */
+    public Optional<ClusterChoices> target(String request) {
+        Stream<ChangeRequest> planned = members.stream().flatMap(member -> member.presentReport().flatMap(MemberReport::request).stream())
+                .map(MemberReport.Request::change);
+        return Stream.concat(record.running().map(Rollout::request).stream(), planned).filter(asked -> asked.id().equals(request)).findFirst()
+                .map(asked -> record.accepted().with(asked.edits()));
     }
 }

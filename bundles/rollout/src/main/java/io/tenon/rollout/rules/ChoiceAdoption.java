@@ -1,9 +1,13 @@
 package io.tenon.rollout.rules;
 
+import io.tenon.api.config.BundleFlags;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.rollout.record.ChoiceSubject;
+import io.tenon.rollout.record.ClusterChoices;
 import io.tenon.rollout.record.SavedState;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,7 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Makes the cluster's accepted choices the kept choices of this member. Each value is kept once in each process, and again after a trial has touched its
+ * Makes the cluster's accepted choices those of this member. Each value is kept once in each process, and again after a trial has touched its
  * subject. A change that the member's operator makes in between is not corrected.
  */
 final class ChoiceAdoption {
@@ -26,6 +30,7 @@ final class ChoiceAdoption {
     /** The last attempt of this process for each subject. */
     private final Map<ChoiceSubject, Attempt> attempts = new HashMap<>();
     private SortedMap<ChoiceSubject, String> wanted = new TreeMap<>();
+    private List<ClusterChoices.Entry> entries = List.of();
     private long retryMillis = MIN_RETRY_MILLIS;
     private long retryAtMillis;
 
@@ -47,8 +52,15 @@ final class ChoiceAdoption {
         return adopted;
     }
 
-    void want(SortedMap<ChoiceSubject, String> values) {
-        wanted = values;
+    /** A choice that is made again with the same value has replaced other flags, so it is adopted again. */
+    void want(ClusterChoices accepted, String member) {
+        List<ClusterChoices.Entry> before = entries;
+        entries = accepted.concerning(member);
+        if (!entries.equals(before)) {
+            Stream.concat(before.stream(), entries.stream()).filter(entry -> before.contains(entry) != entries.contains(entry))
+                    .forEach(entry -> attempts.remove(entry.subject()));
+            wanted = accepted.of(member);
+        }
     }
 
     void forget(Collection<ChoiceSubject> subjects) {
@@ -83,14 +95,15 @@ final class ChoiceAdoption {
     }
 
     /**
-     * Why the member must not serve its first client. A value that the member has had before does not hold the start: after an upgrade that no longer knows
-     * a flag, all members would wait.
+     * Why the member must not serve its first client. A value that the member has had before holds the start only if it is a protection: after an upgrade
+     * that no longer knows a flag, all members would wait.
      */
     Optional<String> startObstacle() {
         if (!isSettled()) {
             return Optional.of("it adopts the cluster's choices");
         }
-        return wanted.keySet().stream().filter(subject -> has(subject, Outcome.FAILED) && !wanted.get(subject).equals(adopted.get(subject))).findFirst()
+        return wanted.keySet().stream().filter(subject -> has(subject, Outcome.FAILED) && (!wanted.get(subject).equals(adopted.get(subject))
+                        || DeclaredFlags.has(subject.name(), BundleFlags.Trait.PROTECTS))).findFirst()
                 .map(subject -> "it cannot adopt the cluster's choice of " + subject + ": " + attempts.get(subject).reason
                         + "; to serve without it, use \"rollout reset\" with --without on another member, or --tenon-rollout-locked on this one");
     }

@@ -264,7 +264,7 @@ final class MemberTrial {
         if (!check.problems().isEmpty()) {
             fail("refuses: " + String.join("; ", check.problems()));
         } else if (impact == ChangeImpact.NONE) {
-            pass("");
+            pass(String.join("; ", check.steps()));
         } else {
             step = impact.isRisky() ? Step.BASELINE : Step.APPLY;
             text = impact.isRisky() ? "compares its data before the change" : text;

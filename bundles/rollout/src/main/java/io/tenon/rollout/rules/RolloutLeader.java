@@ -3,6 +3,7 @@ package io.tenon.rollout.rules;
 import io.tenon.rollout.record.ChangeImpact;
 import io.tenon.rollout.record.ChangeRequest;
 import io.tenon.rollout.record.ChoiceEdit;
+import io.tenon.rollout.record.ChoiceOrigin;
 import io.tenon.rollout.record.ChoiceSubject;
 import io.tenon.rollout.record.ClusterChoices;
 import io.tenon.rollout.record.ClusterRecord;
@@ -19,7 +20,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
@@ -92,9 +95,17 @@ final class RolloutLeader {
 
     private Rollout begin(RolloutPlan plan, long wallMillis) {
         List<Long> skipped = plan.leftOut().stream().filter(member -> member.presence() != Presence.FOREIGN).map(PeerView::id).toList();
-        ChangeRequest request = plan.request().withEdits(plan.request().edits().stream().map(edit -> withFormerEngine(edit, plan)).toList());
+        ChangeRequest request = plan.request().withEdits(plan.request().edits().stream().map(edit -> withFormerEngine(edit, plan).from(origin(edit, plan)))
+                .toList());
         return new Rollout(request, plan.impact(), plan.observeMillis(), wallMillis, new Steps(0, 0, List.of(), skipped, List.of()), Optional.empty(),
                 Optional.empty());
+    }
+
+    private static ChoiceOrigin origin(ChoiceEdit edit, RolloutPlan plan) {
+        Map<String, String> replaced = new TreeMap<>();
+        plan.order().stream().filter(step -> edit.member().equals(ClusterChoices.ALL_MEMBERS) || edit.member().equals(step.member().name()))
+                .forEach(step -> Optional.ofNullable(step.check().replaced().get(edit.subject())).ifPresent(flag -> replaced.put(step.member().name(), flag)));
+        return edit.after().isEmpty() ? ChoiceOrigin.UNKNOWN : new ChoiceOrigin(plan.request().author() + " in rollout " + plan.request().number(), replaced);
     }
 
     /** A member keeps its engine when the choice is removed. So the undo of a first choice has to name the engine that most members had. */

@@ -163,7 +163,7 @@ public final class RolloutMachine {
     }
 
     private void superviseTrial(ClusterRecord known, long nowMillis) {
-        adoption.want(known.accepted().of(name));
+        adoption.want(known.accepted(), name);
         Answer leader = answers.get(member.leader());
         if (leader != null && leader.presence == Presence.PRESENT) {
             leaderHeardMillis = Math.max(leaderHeardMillis, leader.askedMillis);

@@ -9,8 +9,10 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.BundleFlags;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.deploy.BundleChoices;
 import io.tenon.api.deploy.BundleName;
+import io.tenon.api.deploy.ChoiceEffect;
 import io.tenon.api.deploy.PlannedBundle;
 import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.api.deploy.PlannedBundle.RunState;
@@ -70,13 +72,13 @@ class RolloutCommandTest {
         return new PlannedBundle(new BundleName(name, symbolicName, name), Map.of(), PlannedBundle.Importance.OPTIONAL, decision, decision);
     }
 
-    private static BundleChoices.SettingsEffect checkSettings(Map<?, ?> given) {
+    private static ChoiceEffect checkSettings(Map<?, ?> given) {
         Map<String, String> values = new TreeMap<>();
         given.forEach((flag, value) -> values.put((String) flag, value.equals("8GiB") ? "8589934592" : (String) value));
         if ("much".equals(values.get(QUOTA))) {
             throw BadFlagException.refused("--" + QUOTA + " is no size");
         }
-        return new BundleChoices.SettingsEffect(values, List.of(), List.of(), Map.of());
+        return new ChoiceEffect(values, List.of(), List.of(), List.of(), Map.of());
     }
 
     private String run(String line) throws InterruptedException {
@@ -170,26 +172,20 @@ class RolloutCommandTest {
     }
 
     @Test
-    void localChangeIsOverriddenByAnotherAdoptedValue() {
-        ChoiceSubject level = ChoiceSubject.setting("log-level");
-        cluster.choose(level, "", "warn");
-        cluster.choose(level, "m1", "debug");
-        assertEquals(List.of("the cluster's choice for --log-level is 'debug', and replaces this change at the next start; use 'rollout' instead, with "
-                + "--member m1 for this member alone"), command.overrides(List.of(level.key(), "warn")));
-        assertEquals(1, command.overrides(List.of(level.key())).size());
-        assertEquals(List.of(), command.overrides(List.of(level.key(), "debug")));
-        assertEquals(List.of(), command.overrides(List.of("setting/log-format", "console")));
-        cluster.setProblem("m1", level, "it is locked");
-        assertEquals(List.of(), command.overrides(List.of(level.key(), "warn")));
-    }
-
-    @Test
-    void localJarIsOverriddenUnlessItIsTheChosenOne() throws IOException, InterruptedException {
-        JarSigning key = JarSigning.newKey("ops");
-        Path jar = signedJar(key, "notes", "");
-        run("deploy " + jar + " --yes");
-        assertEquals(List.of(), command.overrides(List.of("jar/notes", jar.toString())));
-        assertEquals(1, command.overrides(List.of("jar/notes", signedJar(key, "notes", "# Other content.\n").toString())).size());
+    void switchAndItsBundleAreOneChoice() throws InterruptedException {
+        List<BundleFlags> declared = List.copyOf(DeclaredFlags.bundles());
+        DeclaredFlags.replace(List.of(BundleFlags.parse("api-v2", "switch = enable-v2")));
+        try {
+            cluster.choose(ChoiceSubject.setting("enable-v2"), "", "true");
+            run("stop api-v2 --yes");
+            assertEquals(List.of("state/api-v2=stopped"), choices());
+            run("set enable-v2=true --yes");
+            assertEquals(List.of("state/api-v2=running"), choices());
+            run("reset enable-v2 --yes");
+            assertEquals(List.of(), choices());
+        } finally {
+            DeclaredFlags.replace(declared);
+        }
     }
 
     @Test

@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
  *       command that has failed. For {@code detach}, see {@link StopConsent#detach}
  *   <li>{@code List<String> candidates(List<String> before)} completes a line. A candidate such as {@code *.jar} stands for the files with that ending
  *   <li>{@code List<String> withoutSecrets(List<String> words)} returns the words as an audit log may show them
- *   <li>{@code List<String> overrides(List<String> change)} is {@link Command#overrides}
  *   <li>{@code List<String> warnings()} returns lines for {@code diag}, and never blocks
  * </ul>
  */
@@ -80,11 +79,6 @@ public final class AddedCommand extends Command {
     @Override
     List<String> withoutSecrets(List<String> words) {
         return ask("withoutSecrets", words);
-    }
-
-    @Override
-    List<String> overrides(List<String> change) {
-        return ask("overrides", change);
     }
 
     @Override

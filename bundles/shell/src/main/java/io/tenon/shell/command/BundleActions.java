@@ -8,7 +8,7 @@ import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.BundleChoices;
-import io.tenon.api.deploy.BundleChoices.Lifetime;
+import io.tenon.api.deploy.BundleChoices.Origin;
 import io.tenon.api.deploy.BundleName;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.PlannedBundle;
@@ -119,28 +119,28 @@ public final class BundleActions {
     }
 
     /** Starts an installed or an available bundle, and returns it. */
-    Bundle start(CommandArguments arguments, BundleArgument bundles, String word, Lifetime lifetime) throws BundleException {
+    Bundle start(CommandArguments arguments, BundleArgument bundles, String word, Origin origin) throws BundleException {
         Optional<Bundle> installed = bundles.find(arguments, word);
         if (installed.isPresent()) {
-            start(installed.get(), lifetime);
+            start(installed.get(), origin);
             return installed.get();
         }
         List<BundleName> available = plan().available().stream().map(PlannedBundle::name).toList();
         BundleName name = available.stream().filter(one -> one.isCalled(word)).findFirst().orElseThrow(() -> bundles.unknown(arguments, word, available));
-        require(choices.start(name.symbolicName(), lifetime));
+        require(choices.start(name.symbolicName(), origin));
         return bundles.require(arguments, name.symbolicName());
     }
 
-    void start(Bundle bundle, Lifetime lifetime) throws BundleException {
-        if (isUnsupervised(bundle, lifetime)) {
+    void start(Bundle bundle, Origin origin) throws BundleException {
+        if (isUnsupervised(bundle, origin)) {
             bundle.start();
         } else {
-            require(choices.start(BundleInfo.symbolicName(bundle), lifetime));
+            require(choices.start(BundleInfo.symbolicName(bundle), origin));
         }
     }
 
     /** Stops a bundle after {@link #confirmStop}. */
-    void stop(CommandArguments arguments, Bundle bundle, Lifetime lifetime) throws BundleException {
+    void stop(CommandArguments arguments, Bundle bundle, Origin origin) throws BundleException {
         if (runsShell(bundle)) {
             try {
                 DurableFiles.replace(shellMarker, SHELL.getBytes(StandardCharsets.UTF_8));
@@ -149,15 +149,15 @@ public final class BundleActions {
             }
             arguments.keepConnection();
         }
-        if (isUnsupervised(bundle, lifetime)) {
+        if (isUnsupervised(bundle, origin)) {
             bundle.stop();
         } else {
-            require(choices.stop(BundleInfo.symbolicName(bundle), lifetime));
+            require(choices.stop(BundleInfo.symbolicName(bundle), origin));
         }
     }
 
     void uninstall(Bundle bundle) throws BundleException {
-        if (isUnsupervised(bundle, Lifetime.UNTIL_RESTART)) {
+        if (isUnsupervised(bundle, Origin.TEMPORARY)) {
             bundle.uninstall();
         } else {
             require(choices.uninstall(BundleInfo.symbolicName(bundle)));
@@ -165,8 +165,8 @@ public final class BundleActions {
     }
 
     /** True for the framework, and for a bundle that other code has installed. */
-    private boolean isUnsupervised(Bundle bundle, Lifetime lifetime) throws BundleException {
-        return lifetime == Lifetime.UNTIL_RESTART && settledPlan(bundle).of(bundle).isEmpty() && bundle.getState() != Bundle.UNINSTALLED;
+    private boolean isUnsupervised(Bundle bundle, Origin origin) throws BundleException {
+        return !origin.isKept() && settledPlan(bundle).of(bundle).isEmpty() && bundle.getState() != Bundle.UNINSTALLED;
     }
 
     /** The plan for a decision about a bundle, whose deployment may be under way. The stop of the framework waits for nothing. */

@@ -1,6 +1,6 @@
 package io.tenon.shell.command;
 
-import io.tenon.api.deploy.BundleChoices.Lifetime;
+import io.tenon.api.deploy.BundleChoices.Origin;
 import io.tenon.api.deploy.PlannedBundle;
 import io.tenon.api.deploy.PlannedBundle.Importance;
 import io.tenon.api.deploy.PlannedBundle.JarSource;
@@ -20,13 +20,11 @@ import org.osgi.service.component.annotations.Reference;
 public abstract class BundleStateCommand extends Command {
     final BundleArgument bundles;
     final BundleActions actions;
-    final CommandRegistry commands;
 
     private BundleStateCommand(BundleContext bundles, BundleActions actions, Help help) {
         super(help, KEEP);
         this.bundles = new BundleArgument(bundles);
         this.actions = actions;
-        commands = CommandRegistry.of(bundles);
     }
 
     @Override
@@ -38,8 +36,8 @@ public abstract class BundleStateCommand extends Command {
         return bundles.names();
     }
 
-    final Permanence permanence(Bundle bundle, Lifetime lifetime) {
-        return lifetime == Lifetime.KEPT ? Permanence.KEPT : actions.plan().of(bundle).map(BundleStateCommand::ofPlan).orElse(Permanence.AS_CONFIGURED);
+    final Permanence permanence(Bundle bundle, Origin origin) {
+        return origin.isKept() ? Permanence.KEPT : actions.plan().of(bundle).map(BundleStateCommand::ofPlan).orElse(Permanence.AS_CONFIGURED);
     }
 
     static String answer(CommandArguments arguments, Bundle bundle, String name, Permanence permanence) {
@@ -77,11 +75,11 @@ public abstract class BundleStateCommand extends Command {
 
         @Override
         protected String run(CommandArguments arguments) throws BundleException {
-            Lifetime lifetime = arguments.lifetime();
+            Origin origin = arguments.origin();
             String word = BundleArgument.next(arguments);
-            Bundle bundle = actions.start(arguments.end(), bundles, word, lifetime);
+            Bundle bundle = actions.start(arguments.end(), bundles, word, origin);
             String name = bundles.name(bundle);
-            return answer(arguments, bundle, name, permanence(bundle, lifetime).unlessOverridden(commands.overrides("state/" + name, "running"), arguments));
+            return answer(arguments, bundle, name, permanence(bundle, origin));
         }
     }
 
@@ -100,7 +98,7 @@ public abstract class BundleStateCommand extends Command {
 
         @Override
         protected String run(CommandArguments arguments) throws BundleException, InterruptedException {
-            Lifetime lifetime = arguments.lifetime();
+            Origin origin = arguments.origin();
             String word = BundleArgument.next(arguments);
             Optional<Bundle> installed = bundles.find(arguments.end(), word);
             if (installed.isEmpty() && actions.plan().available().stream().anyMatch(bundle -> bundle.name().isCalled(word))) {
@@ -109,12 +107,11 @@ public abstract class BundleStateCommand extends Command {
             Bundle bundle = installed.orElseThrow(() -> bundles.unknown(arguments, word));
             // A stopped shell can no longer look names up.
             String name = bundles.name(bundle);
-            List<String> overrides = commands.overrides("state/" + name, "stopped");
-            if (lifetime == Lifetime.UNTIL_RESTART || !actions.plan().isEssential(bundle)) {
+            if (!origin.isKept() || !actions.plan().isEssential(bundle)) {
                 actions.confirmStop(arguments, bundle);
             }
-            actions.stop(arguments, bundle, lifetime);
-            return answer(arguments, bundle, name, permanence(bundle, lifetime).unlessOverridden(overrides, arguments));
+            actions.stop(arguments, bundle, origin);
+            return answer(arguments, bundle, name, permanence(bundle, origin));
         }
     }
 }

@@ -1,6 +1,8 @@
 package io.tenon.shell.command;
 
-import io.tenon.api.deploy.BundleChoices.KeptChoice;
+import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.deploy.ChoiceStatus;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
@@ -19,28 +21,26 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/** {@code tenon:choices}: lists and resets the changes that were made with {@code --keep}. */
+/** {@code tenon:choices}: lists the choices that outlast a restart, and resets those of this member. */
 @Component(service = Command.class, immediate = true)
 @Command.Name(function = "choices")
 public final class ChoicesCommand extends Command {
     private static final String RESET = "reset";
     private static final String ALL = "--all";
     private static final Help HELP = new Help("changes that are kept across restarts", List.of(
-            "choices                the changes that start, stop, update and config set have made with --keep",
-            "choices reset NAME     removes those of a bundle or a flag; the node's profile and flags apply again at once",
-            "choices reset --all    removes all of them",
+            "choices                the changes that were made with --keep or by a rollout; 'config NAME' explains one",
+            "choices reset NAME     removes this member's own choices for a bundle or a flag; those of rollouts stay",
+            "choices reset --all    does that for all that were made with --keep",
             "For a stopped member, use tenon util choices."), "choices");
 
     private final BundleArgument bundles;
     private final BundleActions actions;
-    private final CommandRegistry commands;
 
     @Activate
     public ChoicesCommand(BundleContext bundles, @Reference BundleActions actions) {
         super(HELP, ALL);
         this.bundles = new BundleArgument(bundles);
         this.actions = actions;
-        commands = CommandRegistry.of(bundles);
     }
 
     @Override
@@ -52,15 +52,16 @@ public final class ChoicesCommand extends Command {
     }
 
     private List<String> names() {
-        return actions.choices().kept().stream().map(KeptChoice::name).distinct().toList();
+        return actions.choices().choices().stream().filter(choice -> choice.scope() == Scope.KEPT).map(choice -> choice.subject().name()).distinct().toList();
     }
 
     @Override
     protected String run(CommandArguments arguments) throws BundleException, InterruptedException {
         Optional<String> form = arguments.next();
         if (form.isEmpty()) {
-            Table table = Table.of("name", "choice", "note");
-            actions.choices().kept().forEach(kept -> table.row(Cell.of(kept.name()), Cell.of(kept.choice()), Cell.of(kept.note())));
+            Table table = Table.of("name", "choice", "scope", "author", "note");
+            actions.choices().choices().stream().filter(choice -> choice.scope() != Scope.UNTIL_RESTART).forEach(choice -> table.row(
+                    Cell.of(choice.subject().name()), Cell.of(choice.command()), Cell.of(choice.scope().text()), Cell.of(choice.author()), Cell.of(choice.note())));
             return arguments.end().answer(new Report().table("choices", table, "no choices are kept"));
         } else if (!form.get().equals(RESET)) {
             throw arguments.complaint("does not know " + form.get());
@@ -68,37 +69,36 @@ public final class ChoicesCommand extends Command {
         BundleActions.require(actions.choices().awaitChanges());
         List<String> names = arguments.flag(ALL) ? names() : List.of(name(arguments));
         arguments.end();
-        for (KeptChoice kept : actions.choices().kept()) {
-            if (names.contains(kept.name())) {
-                confirm(arguments, kept);
-                arguments.warn(commands.overrides(subject(kept)));
+        for (ChoiceStatus choice : actions.choices().choices()) {
+            if (!choice.scope().isRolledOut() && names.contains(choice.subject().name())) {
+                confirm(arguments, choice);
             }
         }
         return reset(arguments, names);
     }
 
-    private static String subject(KeptChoice kept) {
-        return (kept.choice().startsWith("set") ? "setting/" : kept.choice().startsWith("update") ? "jar/" : "state/") + kept.name();
-    }
-
     private String name(CommandArguments arguments) {
         String word = arguments.next().orElseThrow(() -> arguments.complaint("reset needs the name of a bundle or a flag, or " + ALL));
-        List<String> names = names();
-        String name = names.contains(word) ? word : bundles.find(arguments, word).map(bundles::name).orElse(word);
-        if (!names.contains(name)) {
-            throw arguments.complaint("no choice is kept for " + word + (names.isEmpty() ? "" : ", only for " + String.join(", ", names)));
+        List<String> chosen = actions.choices().choices().stream().map(choice -> choice.subject().name()).toList();
+        String name = chosen.contains(word) ? word : DeclaredFlags.switchedBy(word).or(() -> bundles.find(arguments, word).map(bundles::name)).orElse(word);
+        if (!chosen.contains(name)) {
+            throw arguments.complaint("no choice is kept for " + word + (names().isEmpty() ? "" : ", only for " + String.join(", ", names())));
         }
         return name;
     }
 
     /** A bundle may stop with the choice that has started it, or that has brought its only jar. The plan never drops an essential one. */
-    private void confirm(CommandArguments arguments, KeptChoice kept) throws InterruptedException {
+    private void confirm(CommandArguments arguments, ChoiceStatus kept) throws InterruptedException {
         BundlePlan plan = actions.plan();
-        for (Bundle bundle : bundles.called(kept.name())) {
-            boolean mayStop = kept.choice().equals("start") || (kept.choice().startsWith("update") && BundleInfo.isAdded(bundle));
+        for (Bundle bundle : bundles.called(kept.subject().name())) {
+            boolean mayStop = switch (kept.subject().kind()) {
+                case STATE -> kept.value().equals("start");
+                case JAR -> BundleInfo.isAdded(bundle);
+                case SETTING -> false;
+            };
             if (mayStop && !BundleActions.runsShell(bundle) && !plan.isEssential(bundle)) {
                 String warning = BundleActions.stopWarning(bundle, plan, actions.impact());
-                arguments.confirm(warning.isEmpty() ? "" : "The reset stops " + kept.name() + ", unless the profile or a flag selects it. " + warning);
+                arguments.confirm(warning.isEmpty() ? "" : "The reset stops " + kept.subject().name() + ", unless a rollout, the profile or a flag selects it. " + warning);
             }
         }
     }

@@ -100,16 +100,6 @@ public abstract class Command implements Function {
         return words;
     }
 
-    /**
-     * One warning for each choice of this command that will replace a local change at the next start. May read the jar of the change.
-     *
-     * @param change the subject, such as {@code setting/FLAG}, {@code state/BUNDLE}, {@code jar/BUNDLE} or {@code engine}, and its new value. That of a state
-     *               is {@code running} or {@code stopped}, and that of a jar is its path. A reset has no value
-     */
-    List<String> overrides(List<String> change) {
-        return List.of();
-    }
-
     /** Lines for {@code diag}. Never blocks. */
     List<String> warnings() {
         return List.of();

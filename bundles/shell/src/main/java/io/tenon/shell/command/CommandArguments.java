@@ -1,7 +1,8 @@
 package io.tenon.shell.command;
 
 import io.tenon.api.call.ClientCall;
-import io.tenon.api.deploy.BundleChoices.Lifetime;
+import io.tenon.api.deploy.BundleChoices.Origin;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
 import io.tenon.api.text.Durations;
 import io.tenon.api.text.Sizes;
 import io.tenon.shell.text.Cell;
@@ -147,8 +148,8 @@ public final class CommandArguments {
     }
 
     /** Removes the option {@link Command#KEEP}. */
-    Lifetime lifetime() {
-        return flag(Command.KEEP) ? Lifetime.KEPT : Lifetime.UNTIL_RESTART;
+    Origin origin() {
+        return new Origin(flag(Command.KEEP) ? Scope.KEPT : Scope.UNTIL_RESTART, call.map(line -> line.client().user()).orElse(""));
     }
 
     /** The line of this command, as the filters of calls see it. */

@@ -40,11 +40,6 @@ public final class CommandRegistry {
         return commands.get().stream();
     }
 
-    /** See {@link Command#overrides}. The caller asks before a change that may stop the shell, or restart the bundle that knows the answer. */
-    List<String> overrides(String... change) {
-        return all().flatMap(command -> command.overrides(List.of(change)).stream()).toList();
-    }
-
     /** Finds a command by its name, with or without the scope. */
     Optional<Command> command(String name) {
         String plain = name.startsWith(SCOPE) ? name.substring(SCOPE.length()) : name;

@@ -1,17 +1,19 @@
 package io.tenon.shell.command;
 
+import static io.tenon.shell.command.ValueOrigins.quoted;
+
 import io.tenon.api.Slot;
 import io.tenon.api.config.Flag;
 import io.tenon.api.config.FlagTable;
-import io.tenon.api.config.Flags;
 import io.tenon.api.config.LiveFlags;
 import io.tenon.api.config.LogLevels;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.Secrets;
 import io.tenon.api.deploy.BundleChoices;
-import io.tenon.api.deploy.BundleChoices.Lifetime;
-import io.tenon.api.deploy.BundleChoices.SettingsEffect;
+import io.tenon.api.deploy.BundleChoices.Origin;
+import io.tenon.api.deploy.ChoiceEffect;
 import io.tenon.api.deploy.DeployOutcome;
+import io.tenon.api.deploy.PlannedBundle.RunState;
 import io.tenon.shell.text.Cell;
 import io.tenon.shell.text.Report;
 import io.tenon.shell.text.Table;
@@ -38,12 +40,13 @@ public final class ConfigCommand extends Command {
     private static final Help HELP = new Help("the flags in force; sets those that may change live", List.of(
             "config                    flags that differ from their default, the log level, the retention and the limits",
             "config --all              every flag, and whether it is live: it can change while the node runs",
+            "config NAME               the value of a flag or the state of a bundle, where it comes from, and what it overrides",
             "config set FLAG VALUE     changes a live flag of this member until its next start; the others are read only at start",
             "config set FLAG=VALUE...  changes several flags together; if a bundle fails with them, all go back",
             "config set ... --keep     keeps the values across restarts, until the flags themselves are changed"),
             "config set quota-backend-bytes 8GiB --keep");
 
-    private final BundleContext bundles;
+    private final ValueOrigins origins;
     private final NodeConfig config;
     private final LiveFlags live;
     private final LogLevels log;
@@ -53,7 +56,7 @@ public final class ConfigCommand extends Command {
     public ConfigCommand(BundleContext bundles, @Reference NodeConfig config, @Reference(target = Slot.TARGET) LiveFlags live,
                          @Reference(target = Slot.TARGET) LogLevels log, @Reference(target = Slot.TARGET) BundleChoices choices) {
         super(HELP, ALL, KEEP);
-        this.bundles = bundles;
+        origins = new ValueOrigins(bundles, choices);
         this.config = config;
         this.live = live;
         this.log = log;
@@ -63,7 +66,7 @@ public final class ConfigCommand extends Command {
     @Override
     public List<String> candidates(List<String> before) {
         return switch (before.size()) {
-            case 0 -> List.of("set", ALL, JSON);
+            case 0 -> Stream.concat(Stream.of("set", ALL, JSON), config.flags().keySet().stream()).toList();
             case 1 -> before.getFirst().equals("set") ? liveNames() : List.of(JSON);
             default -> List.of(KEEP, JSON);
         };
@@ -72,20 +75,25 @@ public final class ConfigCommand extends Command {
     @Override
     protected String run(CommandArguments arguments) {
         boolean all = arguments.flag(ALL);
-        Lifetime lifetime = arguments.lifetime();
+        Origin origin = arguments.origin();
         Optional<String> form = arguments.next();
-        if (form.isEmpty() && lifetime == Lifetime.KEPT) {
+        if (!form.equals(Optional.of("set")) && origin.isKept()) {
             throw arguments.complaint(KEEP + " belongs to config set");
         }
         if (form.isEmpty()) {
             return arguments.end().answer(show(all));
         }
         if (!form.get().equals("set")) {
-            throw arguments.complaint("does not know " + form.get());
+            return arguments.end().answer(explain(arguments, form.get().replaceFirst("^--", "")));
         }
         Map<String, String> asked = assignments(arguments);
         arguments.end();
-        return set(arguments, asked, lifetime);
+        return set(arguments, asked, origin);
+    }
+
+    private Report explain(CommandArguments arguments, String name) {
+        return Optional.ofNullable(values().get(name)).map(value -> origins.ofFlag(name, value)).or(() -> origins.bundle(name).map(origins::ofBundle))
+                .orElseThrow(() -> arguments.complaint("does not know " + name.split("=", 2)[0] + ", which is neither a flag nor a bundle"));
     }
 
     private Map<String, String> assignments(CommandArguments arguments) {
@@ -116,40 +124,36 @@ public final class ConfigCommand extends Command {
         return name;
     }
 
-    private String set(CommandArguments arguments, Map<String, String> asked, Lifetime lifetime) {
+    private String set(CommandArguments arguments, Map<String, String> asked, Origin origin) {
         boolean isOffered = asked.size() == 1 && asked.keySet().stream().noneMatch(FlagTable::isLive);
-        SettingsEffect effect = isOffered ? new SettingsEffect(asked, List.of(), List.of(), Map.of()) : choices.checkSettings(asked);
-        if (!effect.unprotected().isEmpty()) {
-            throw new IllegalStateException(String.join("; ", effect.unprotected().values()));
+        ChoiceEffect effect = isOffered ? new ChoiceEffect(asked, List.of(), List.of(), List.of(), Map.of()) : choices.checkSettings(asked);
+        if (!effect.refusals().isEmpty()) {
+            throw new IllegalStateException(String.join("; ", effect.refusals()));
         }
-        List<String> overrides = effect.values().entrySet().stream()
-                .flatMap(flag -> CommandRegistry.of(bundles).overrides("setting/" + flag.getKey(), flag.getValue()).stream()).toList();
         if (isOffered) {
-            asked.forEach((name, value) -> setOffered(name, value, lifetime));
+            asked.forEach((name, value) -> setOffered(name, value, origin));
         } else {
-            require(choices.set(effect.values(), lifetime));
+            require(choices.set(effect.values(), origin));
         }
         Report report = new Report();
         SortedMap<String, String> now = values();
         effect.values().forEach((name, value) -> report.fact(name, asked.size() == 1 ? "value" : name, Cell.of(Secrets.shown(name, now.get(name)))));
-        if (!effect.restarts().isEmpty()) {
-            report.remark("Started, stopped or restarted for this: " + String.join(", ", effect.restarts()) + ".");
-        }
+        List<String> restarts = effect.steps().stream().filter(step -> step.action() != ChoiceEffect.Action.SET).map(ChoiceEffect.Step::name).toList();
+        effect.steps().stream().filter(step -> step.action() != ChoiceEffect.Action.SET).forEach(step -> report.remark("This " + step.text() + "."));
         effect.notes().forEach(note -> report.remark("Note: " + note + "."));
-        report.forPrograms("restarted", Cell.of(String.join(",", effect.restarts()))).forPrograms("notes", Cell.of(String.join("; ", effect.notes())));
-        Permanence own = lifetime == Lifetime.KEPT ? Permanence.KEPT
-                : effect.values().entrySet().stream().allMatch(flag -> flag.getValue().equals(atNextStart(flag.getKey()))) ? Permanence.AS_CONFIGURED
+        report.forPrograms("restarted", Cell.of(String.join(",", restarts))).forPrograms("notes", Cell.of(String.join("; ", effect.notes())));
+        Permanence permanence = origin.isKept() ? Permanence.KEPT
+                : effect.values().entrySet().stream().allMatch(flag -> origins.lasts(flag.getKey(), flag.getValue())) ? Permanence.AS_CONFIGURED
                 : Permanence.TEMPORARY;
-        Permanence permanence = own.unlessOverridden(overrides, arguments);
         return arguments.wantsJson() ? arguments.answer(permanence.addTo(report)) : permanence.addTo(report.text());
     }
 
     /** For a {@code LiveFlag} of a bundle that has not declared that flag. */
-    private void setOffered(String name, String value, Lifetime lifetime) {
+    private void setOffered(String name, String value, Origin origin) {
         String before = live.values().get(name);
         live.set(name, value);
-        if (lifetime == Lifetime.KEPT) {
-            DeployOutcome outcome = choices.keepSetting(name, value);
+        if (origin.isKept()) {
+            DeployOutcome outcome = choices.keepSetting(name, value, origin.author());
             if (!outcome.isDone()) {
                 live.set(name, before);
             }
@@ -163,13 +167,6 @@ public final class ConfigCommand extends Command {
         }
     }
 
-    private String atNextStart(String name) {
-        return choices.kept().stream().filter(kept -> kept.name().equals(name) && !kept.note().contains("has no effect"))
-                .map(kept -> kept.choice().replaceFirst("^set ", "")).findFirst()
-                .or(() -> Optional.ofNullable(bundles.getProperty(Flags.PROPERTY_PREFIX + name)))
-                .or(() -> FlagTable.find(name).map(Flag::defaultValue)).orElse("");
-    }
-
     private List<String> liveNames() {
         return Stream.concat(config.flags().keySet().stream().filter(FlagTable::isLive), live.values().keySet().stream()).distinct().sorted().toList();
     }
@@ -178,6 +175,7 @@ public final class ConfigCommand extends Command {
     private SortedMap<String, String> values() {
         SortedMap<String, String> values = new TreeMap<>(config.flags());
         values.putAll(live.values());
+        values.replaceAll((flag, value) -> origins.switchedBy(flag).map(bundle -> String.valueOf(bundle.now().state() == RunState.RUNNING)).orElse(value));
         values.put(LOG_LEVEL, log.levels().getOrDefault(LogLevels.ROOT, ""));
         return values;
     }
@@ -195,9 +193,5 @@ public final class ConfigCommand extends Command {
             }
         });
         return new Report().table("flags", shown, "every flag has its default");
-    }
-
-    private static Cell quoted(String value) {
-        return value.isEmpty() ? Cell.of("").reads("''") : Cell.of(value);
     }
 }

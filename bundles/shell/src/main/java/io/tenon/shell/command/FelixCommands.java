@@ -1,7 +1,7 @@
 package io.tenon.shell.command;
 
 import io.tenon.api.Slot;
-import io.tenon.api.deploy.BundleChoices.Lifetime;
+import io.tenon.api.deploy.BundleChoices.Origin;
 import io.tenon.api.deploy.Deployments;
 import io.tenon.api.deploy.PlannedBundle.RunState;
 import java.io.IOException;
@@ -229,9 +229,9 @@ public final class FelixCommands {
         List.of("-t", "--transient", "-p", "--policy").forEach(arguments::flag);
         for (String word : atLeastOne(arguments, "bundle", arguments.rest())) {
             if (word.contains("/") || word.contains(":")) {
-                actions.start(installJar(arguments, word), Lifetime.UNTIL_RESTART);
+                actions.start(installJar(arguments, word), Origin.TEMPORARY);
             } else {
-                actions.start(arguments, bundles, word, Lifetime.UNTIL_RESTART);
+                actions.start(arguments, bundles, word, Origin.TEMPORARY);
             }
         }
     }
@@ -245,7 +245,7 @@ public final class FelixCommands {
             actions.confirmStop(arguments, bundle);
         }
         for (Bundle bundle : targets) {
-            actions.stop(arguments, bundle, Lifetime.UNTIL_RESTART);
+            actions.stop(arguments, bundle, Origin.TEMPORARY);
         }
     }
 
@@ -259,7 +259,7 @@ public final class FelixCommands {
             return BundleActions.require(deployments.update(name));
         }
         try (JarArgument jar = JarArgument.open(arguments, location.get())) {
-            return BundleActions.require(actions.choices().update(name, jar.file(), Lifetime.UNTIL_RESTART));
+            return BundleActions.require(actions.choices().update(name, jar.file(), Origin.TEMPORARY));
         }
     }
 
@@ -284,7 +284,7 @@ public final class FelixCommands {
         String answer = "refreshed " + names(affected);
         try {
             for (Bundle bundle : running.reversed()) {
-                actions.stop(arguments, bundle, Lifetime.UNTIL_RESTART);
+                actions.stop(arguments, bundle, Origin.TEMPORARY);
             }
             var refreshed = new CountDownLatch(1);
             wiring().refreshBundles(targets, _ -> refreshed.countDown());
@@ -311,7 +311,7 @@ public final class FelixCommands {
         List<String> failures = new ArrayList<>();
         for (Bundle bundle : stopped) {
             try {
-                actions.start(bundle, Lifetime.UNTIL_RESTART);
+                actions.start(bundle, Origin.TEMPORARY);
             } catch (BundleException failure) {
                 failures.add(failure.getMessage());
             }

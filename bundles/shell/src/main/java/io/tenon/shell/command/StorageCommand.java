@@ -75,7 +75,7 @@ public final class StorageCommand extends Command {
         this.history = history;
         this.swaps = swaps;
         recovery = contracts.slot(KeyRecovery.class);
-        swapSubcommand = new SwapSubcommand(swaps, CommandRegistry.of(bundles));
+        swapSubcommand = new SwapSubcommand(swaps);
         verifySubcommand = new VerifySubcommand(checks);
     }
 
@@ -168,11 +168,9 @@ public final class StorageCommand extends Command {
         private static final long POLL_MILLIS = 500;
 
         private final EngineSwaps swaps;
-        private final CommandRegistry commands;
 
-        SwapSubcommand(EngineSwaps swaps, CommandRegistry commands) {
+        SwapSubcommand(EngineSwaps swaps) {
             this.swaps = swaps;
-            this.commands = commands;
         }
 
         String run(CommandArguments arguments) throws SwapRefusedException, InterruptedException {
@@ -183,7 +181,6 @@ public final class StorageCommand extends Command {
             String engine = arguments.next().map(SwapSubcommand::engine).orElseThrow(() -> arguments.complaint("swap to which engine?"));
             arguments.end();
             SwapPlan plan = new SwapPlan(engine, bytesPerSecond, handOver);
-            arguments.warn(commands.overrides("engine", engine));
             if (dryRun) {
                 return arguments.answer(check(swaps.check(plan)));
             }

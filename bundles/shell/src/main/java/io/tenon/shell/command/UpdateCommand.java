@@ -2,7 +2,7 @@ package io.tenon.shell.command;
 
 import io.tenon.api.Slot;
 import io.tenon.api.deploy.BundleChoices;
-import io.tenon.api.deploy.BundleChoices.Lifetime;
+import io.tenon.api.deploy.BundleChoices.Origin;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.Deployments;
 import io.tenon.shell.text.Cell;
@@ -31,7 +31,6 @@ public final class UpdateCommand extends Command {
     private final BundleArgument bundles;
     private final Deployments deployments;
     private final BundleChoices choices;
-    private final CommandRegistry commands;
 
     @Activate
     public UpdateCommand(BundleContext bundles, @Reference(target = Slot.TARGET) Deployments deployments,
@@ -40,7 +39,6 @@ public final class UpdateCommand extends Command {
         this.choices = choices;
         this.bundles = new BundleArgument(bundles);
         this.deployments = deployments;
-        commands = CommandRegistry.of(bundles);
     }
 
     @Override
@@ -50,7 +48,7 @@ public final class UpdateCommand extends Command {
 
     @Override
     protected String run(CommandArguments arguments) throws BundleException {
-        Lifetime lifetime = arguments.lifetime();
+        Origin origin = arguments.origin();
         String word = BundleArgument.next(arguments);
         Optional<Path> jar = arguments.next().map(location -> JarArgument.local(arguments, location));
         arguments.end();
@@ -60,15 +58,14 @@ public final class UpdateCommand extends Command {
         }
         // A bundle that is not installed yet is installed from the jar.
         String name = there.map(BundleInfo::symbolicName).orElse(word);
-        if (jar.isEmpty() && lifetime == Lifetime.KEPT) {
+        if (jar.isEmpty() && origin.isKept()) {
             BundleActions.require(choices.awaitChanges());
             jar = Optional.of(new BundlePlan(choices.bundles()).find(name).orElseThrow(() -> arguments.complaint("which jar?")).now().file());
         }
         // The shell may replace itself, and cannot look names up afterwards.
         Report subject = there.map(bundles::report).orElseGet(() -> BundleArgument.report(word, word));
-        List<String> overrides = jar.map(path -> commands.overrides("jar/" + there.map(bundles::name).orElse(word), path.toString())).orElse(List.of());
-        DeployOutcome outcome = jar.map(path -> choices.update(name, path, lifetime)).orElseGet(() -> deployments.update(name));
-        Permanence permanence = outcome.isDone() ? permanence(name, lifetime).unlessOverridden(overrides, arguments) : Permanence.AS_CONFIGURED;
+        DeployOutcome outcome = jar.map(path -> choices.update(name, path, origin)).orElseGet(() -> deployments.update(name));
+        Permanence permanence = outcome.isDone() ? permanence(name, origin) : Permanence.AS_CONFIGURED;
         String answer = arguments.wantsJson() ? arguments.answer(permanence.addTo(report(subject, outcome)))
                 : permanence.addTo(text(outcome));
         if (outcome.isDone()) {
@@ -77,8 +74,8 @@ public final class UpdateCommand extends Command {
         throw new IllegalStateException(answer);
     }
 
-    private Permanence permanence(String name, Lifetime lifetime) {
-        if (lifetime == Lifetime.KEPT) {
+    private Permanence permanence(String name, Origin origin) {
+        if (origin.isKept()) {
             return Permanence.KEPT;
         }
         return choices.bundles().stream().filter(bundle -> bundle.name().isCalled(name))

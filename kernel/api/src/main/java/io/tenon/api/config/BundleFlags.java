@@ -49,6 +49,8 @@ public record BundleFlags(String bundle, List<Declared> flags, Map<Setting, Stri
         STARTS_WITH,
         /** A regular expression for the values of that flag which start it. */
         STARTS_WITH_VALUE,
+        /** A boolean flag that is the configured state of this bundle. A choice for that flag is a choice for the bundle. */
+        SWITCH,
         /** {@code true} if a wildcard in a profile matches the bundle although it has flags that start it. */
         BY_DEFAULT,
         /** Comma-separated bundles that run whenever a flag starts this one. */

@@ -106,6 +106,11 @@ public final class DeclaredFlags {
         return table().versions.stream().anyMatch(version -> version.listed(list).contains(flag));
     }
 
+    /** The bundle for which a flag is the {@linkplain Setting#SWITCH switch}. */
+    public static Optional<String> switchedBy(String flag) {
+        return table().versions.stream().filter(version -> flag.equals(version.settings().get(Setting.SWITCH))).map(BundleFlags::bundle).findFirst();
+    }
+
     /** True if the flag belongs to this bundle, or any version of the bundle says that it reads the flag. */
     public static boolean reads(String bundle, String flag) {
         return bundle.equals(table().owners.get(flag)) || table().versions.stream().filter(version -> version.bundle().equals(bundle))

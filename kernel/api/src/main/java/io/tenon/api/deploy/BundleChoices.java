@@ -1,5 +1,7 @@
 package io.tenon.api.deploy;
 
+import io.tenon.api.deploy.ChoiceStatus.Scope;
+import io.tenon.api.deploy.ChoiceStatus.Subject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,7 +11,7 @@ import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The plan of a node's bundles, and the operator's choices in it (ADR 17). Provided by the kernel as a slot. Thread-safe.
+ * The plan of a node's bundles, and the operator's choices in it (ADR 17, ADR 101). Provided by the kernel as a slot. Thread-safe.
  *
  * <p>Queries return at once. Changes run one at a time, together with those of {@link Deployments}, and block until they are over: never call them from a
  * loop. A change that is not done leaves the choices as they were. A bundle is named by its symbolic name.
@@ -22,21 +24,26 @@ public interface BundleChoices {
      */
     String START_REQUEST = "member/tenon/start-bundle";
 
-    /** How long a choice lasts. */
-    enum Lifetime {
-        UNTIL_RESTART,
-        /** The choice is durable in the data directory when the change returns as done. */
-        KEPT
-    }
-
     /**
-     * A kept choice.
+     * The scope and the author of a local command.
      *
-     * @param name   of the bundle, as operators read it, or of the flag
-     * @param choice {@code start}, {@code stop}, {@code update VERSION} or {@code set VALUE}; a secret value is hidden
-     * @param note   its conflict with the flags or the installation; empty if there is none
+     * @param scope {@link Scope#KEPT}, which is durable when the change returns as done, or {@link Scope#UNTIL_RESTART}
      */
-    record KeptChoice(String name, String choice, String note) {
+    record Origin(Scope scope, String author) {
+        /** For a change until the next start that no operator has asked for by name. */
+        public static final Origin TEMPORARY = new Origin(Scope.UNTIL_RESTART, "");
+
+        public Origin {
+            if (scope.isRolledOut()) {
+                throw new IllegalArgumentException("a local command cannot make a choice with the scope " + scope);
+            }
+            author = author.isEmpty() ? "an operator" : author;
+        }
+
+        /** True if the choice outlasts a restart. */
+        public boolean isKept() {
+            return scope == Scope.KEPT;
+        }
     }
 
     /** Every bundle that has a usable jar, also those of the installation that are not installed in the framework. */
@@ -55,13 +62,13 @@ public interface BundleChoices {
     List<String> warnings();
 
     /** Starts a bundle and those that it needs. A bundle of the installation is installed first, if necessary. */
-    DeployOutcome start(String bundle, Lifetime lifetime);
+    DeployOutcome start(String bundle, Origin origin);
 
     /** Stops a bundle. To keep the stop is refused if the next start would have to run the bundle. A stop until the restart is made whatever it ends. */
-    DeployOutcome stop(String bundle, Lifetime lifetime);
+    DeployOutcome stop(String bundle, Origin origin);
 
     /** As {@link Deployments#update(String, Path)}. A jar that is to be kept has to meet the rules of {@code conf/deploy.conf}. */
-    DeployOutcome update(String bundle, Path jar, Lifetime lifetime);
+    DeployOutcome update(String bundle, Path jar, Origin origin);
 
     /** Installs a bundle until the restart, without starting it. Refused if a bundle of its name is installed. */
     DeployOutcome install(Path jar);
@@ -70,43 +77,43 @@ public interface BundleChoices {
     DeployOutcome uninstall(String bundle);
 
     /** Keeps the value that the caller has just given to a {@code LiveFlag}; {@link #set} does both. Later starts use it, until the flag itself is changed. */
-    DeployOutcome keepSetting(String flag, String value);
-
-    /**
-     * What a change of flags would do.
-     *
-     * @param values      by flag, normalized as {@code NodeConfig.flags()} would have them
-     * @param restarts    the names of the bundles that would start, stop or restart, as operators read them
-     * @param notes       one line for each thing that the operator should know, such as that only the leader uses a flag
-     * @param unprotected by the name of a stopped protection, the reason why a command should refuse a new value for it: the operator would rely on it
-     */
-    record SettingsEffect(Map<String, String> values, List<String> restarts, List<String> notes, Map<String, String> unprotected) {
-    }
+    DeployOutcome keepSetting(String flag, String value, String author);
 
     /**
      * Validates new values of flags together, and changes nothing. A size in bytes may have a unit, also in a flag of etcd. Blocks like a change.
      *
      * @throws io.tenon.api.config.BadFlagException a flag is unknown or is read only at a start, or a value is invalid
      */
-    SettingsEffect checkSettings(Map<String, String> values);
+    ChoiceEffect checkSettings(Map<String, String> values);
 
-    /** Changes flags while the node serves. If a bundle fails with the new values, all flags go back. */
-    DeployOutcome set(Map<String, String> values, Lifetime lifetime);
+    /** Changes flags while the node serves. If a bundle fails with the new values, all flags go back. The switch of a bundle starts or stops it. */
+    DeployOutcome set(Map<String, String> values, Origin origin);
 
-    /** The outcome that a kept {@link #start} or {@link #stop} would have, unless the bundle itself fails. Changes nothing. */
-    DeployOutcome checkState(String bundle, PlannedBundle.RunState wanted);
+    /** The choices of all scopes, by subject, and the narrowest first. */
+    List<ChoiceStatus> choices();
 
-    /** Removes the choices of these bundles and flags that last only until the restart, and carries out the resulting plan. Done if there is none. */
-    DeployOutcome revert(Set<String> names);
-
-    /** The kept choices, by name. */
-    List<KeptChoice> kept();
-
-    /**
-     * Removes the kept choices with this {@linkplain KeptChoice#name name}, and carries out the resulting plan. A flag gets its configured value again.
-     */
+    /** Removes the kept and the temporary choices for the bundle or flag of this name, and carries out the resulting plan. Those of rollouts stay. */
     DeployOutcome reset(String name);
 
-    /** As {@link #reset(String)}, for one choice of {@link #kept}. A bundle that loses its kept state keeps its kept jar, and the other way round. */
-    DeployOutcome reset(KeptChoice choice);
+    /** As {@link #reset(String)}, for one subject. A bundle that loses its state keeps its jar, and the other way round. */
+    DeployOutcome reset(Subject subject);
+
+    /**
+     * Finds out what the trial of these choices would do, and changes nothing. Blocks like a change.
+     *
+     * @throws io.tenon.api.config.BadFlagException the member cannot have these choices
+     */
+    ChoiceEffect check(List<RolledOutChoice> change);
+
+    /**
+     * Puts choices of a rollout in force until {@link #endTrial}, {@link #adopt} or the next start. They hide the temporary choices of their subjects. The
+     * subjects are one jar, one state, or any number of flags.
+     */
+    DeployOutcome tryOut(List<RolledOutChoice> change);
+
+    /** Takes back the trial of these subjects. Done if there is none. */
+    DeployOutcome endTrial(Set<Subject> subjects);
+
+    /** As {@link #tryOut}, but durable when it returns as done. A choice that is new to this member ends the temporary one of its subject. */
+    DeployOutcome adopt(List<RolledOutChoice> change);
 }

@@ -131,7 +131,6 @@ class FlagsTest {
                 new Place("4s", config -> config.watches().progressNotifyInterval(), Duration.ofSeconds(4)));
         places.put("discovery-srv", new Place("d.org", config -> BirthChoice.of(config.flags()).srvDomain(), "d.org"));
         places.put("discovery-srv-name", new Place("blue", config -> BirthChoice.of(config.flags()).srvSuffix(), "blue"));
-        places.put("pre-vote", new Place("F", config -> ElectionChoice.of(config.flags()), new ElectionChoice(false, true)));
         places.put("unsafe-no-fsync", new Place("true", config -> config.storage().sync(), false));
         places.put("tenon-compat", new Place("3.5", config -> config.compat(), Compat.V3_5));
         places.put("tenon-storage-engine", new Place("memory", config -> config.storage().engine(), "memory"));
@@ -149,7 +148,6 @@ class FlagsTest {
     }
 
     private static void newPlaces(Map<String, Place> places) {
-        places.put("initial-election-tick-advance", new Place("false", config -> ElectionChoice.of(config.flags()), new ElectionChoice(true, false)));
         places.put("experimental-warning-apply-duration", new Place("1s", config -> SlowWarnings.of(config.flags()).apply(), Duration.ofSeconds(1)));
         places.put("warning-unary-request-duration", new Place("2s", config -> SlowWarnings.of(config.flags()).call(), Duration.ofSeconds(2)));
         places.put("experimental-bootstrap-defrag-threshold-megabytes",

@@ -4,7 +4,6 @@ import io.tenon.api.Refusals;
 import io.tenon.api.auth.Gate;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.NodeIdentity;
-import io.tenon.api.config.ElectionChoice;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.loop.LoopHost;
@@ -324,7 +323,7 @@ final class Lifecycle implements ProviderTracker.Listener {
         status.started(running);
         engineSwaps.started(now, () -> state.seats(), this::isEnding);
         now.applyLoop().onTick(time -> versions.look());
-        if (ElectionChoice.of(config.flags()).firstAtOnce()) {
+        if (config.isOn("initial-election-tick-advance")) {
             now.applyLoop().onTick(new StartupElection(now, services.transports())::look);
         }
         bundles.registerService(MetricSource.class, ContinuousCheck.start(now, ContinuousCheck.Schedule.of(config), System::currentTimeMillis,

@@ -1,8 +1,9 @@
 package io.tenon.runtime.plan;
 
-import io.tenon.api.config.FlagTable;
-import io.tenon.api.config.Secrets;
-import io.tenon.api.deploy.BundleChoices;
+import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.deploy.ChoiceStatus;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
+import io.tenon.api.deploy.ChoiceStatus.Subject;
 import io.tenon.api.deploy.PlannedBundle.Importance;
 import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.api.deploy.PlannedBundle.RunState;
@@ -15,7 +16,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The operator's choices, and the node's records of the jars that have run. There is at most one entry for a kind and a subject. Immutable. */
+/** The operator's choices, and the node's records of the jars that have run. There is at most one entry for a kind, a subject and a scope. */
 public record Choices(List<Choice> all) {
     public static final Choices NONE = new Choices(List.of());
 
@@ -36,24 +37,71 @@ public record Choices(List<Choice> all) {
     }
 
     /** A detail of an entry; {@code docs/formats/choices.md} describes each. */
-    public enum Fact { NAME, BASE, VERSION, FILE, OWNER, PROTECTS, ENGINES }
+    public enum Fact { NAME, BASE, VERSION, FILE, OWNER, PROTECTS, ENGINES, AUTHOR, REMOVED }
 
     /** One entry. */
-    public record Choice(Kind kind, String subject, String value, Map<Fact, String> facts) {
+    public record Choice(Kind kind, String subject, String value, Map<Fact, String> facts, Scope scope) {
+        /** An entry of the member's own file. */
+        public Choice(Kind kind, String subject, String value, Map<Fact, String> facts) {
+            this(kind, subject, value, facts, Scope.KEPT);
+        }
+
         /** Empty if the entry lacks the fact. */
         public String fact(Fact name) {
             return facts.getOrDefault(name, "");
         }
 
-        /** The entry as the operator reads it; empty for the node's own records. */
-        public Optional<BundleChoices.KeptChoice> shown(String note) {
-            Optional<String> choice = switch (kind) {
-                case STATE -> Optional.of(value.equals(RunState.RUNNING.name()) ? "start" : "stop");
-                case UPDATE -> Optional.of("update " + fact(Fact.VERSION));
-                case SETTING -> Optional.of("set " + (FlagTable.find(subject).isPresent() ? Secrets.shown(subject, value) : "(hidden: an unknown flag)"));
+        public Choice with(Fact name, String text) {
+            Map<Fact, String> changed = new HashMap<>(facts);
+            changed.put(name, text);
+            return new Choice(kind, subject, value, Map.copyOf(changed), scope);
+        }
+
+        /** Format 1 has no fact for the author, so a kept choice has it as its owner. The author of a kept jar is the owner of its file. */
+        public Choice by(Scope other, String author) {
+            Choice scoped = new Choice(kind, subject, value, facts, other);
+            return other != Scope.KEPT ? scoped.with(Fact.AUTHOR, author) : facts.containsKey(Fact.OWNER) ? scoped : scoped.with(Fact.OWNER, author);
+        }
+
+        /** Empty for a choice of the release 0.4.0. */
+        public String author() {
+            return fact(scope == Scope.KEPT ? Fact.OWNER : Fact.AUTHOR);
+        }
+
+        /** Stands for the absence of this choice, in a trial or an adoption. */
+        public Choice removal() {
+            return with(Fact.REMOVED, "true");
+        }
+
+        public boolean isRemoval() {
+            return facts.containsKey(Fact.REMOVED);
+        }
+
+        public boolean hasSubjectOf(Choice other) {
+            return kind == other.kind && subject.equals(other.subject);
+        }
+
+        boolean hasPlaceOf(Choice other) {
+            return hasSubjectOf(other) && scope == other.scope;
+        }
+
+        /** The subject as operators read it; empty for the node's own records. */
+        public Optional<Subject> shownSubject() {
+            return switch (kind) {
+                case STATE -> Optional.of(new Subject(ChoiceStatus.Kind.STATE, facts.getOrDefault(Fact.NAME, subject)));
+                case UPDATE -> Optional.of(new Subject(ChoiceStatus.Kind.JAR, facts.getOrDefault(Fact.NAME, subject)));
+                case SETTING -> Optional.of(new Subject(ChoiceStatus.Kind.SETTING, subject));
                 case DEPLOYED, PROVIDER, REJECTED -> Optional.empty();
             };
-            return choice.map(text -> new BundleChoices.KeptChoice(fact(Fact.NAME), text, note));
+        }
+
+        /** True for an operator's choice for the bundle or flag of this name. The flags of compaction are one subject, and so are a switch and its bundle. */
+        public boolean isCalled(String name) {
+            return shownSubject().filter(shown -> shown.name().equals(name) || subject.equals(name) || switch (shown.kind()) {
+                case JAR -> false;
+                case SETTING -> ChosenFlags.COMPACTION.containsAll(List.of(name, subject)) || DeclaredFlags.switchedBy(subject).equals(Optional.of(name));
+                case STATE -> DeclaredFlags.switchedBy(name).equals(Optional.of(shown.name()));
+            }).isPresent();
         }
     }
 
@@ -68,8 +116,8 @@ public record Choices(List<Choice> all) {
     }
 
     public static Choice temporaryUpdate(BundleJar jar, Plan.Inputs now) {
-        return new Choice(Kind.UPDATE, jar.symbolicName(), jar.digest(),
-                Map.of(Fact.FILE, jar.file().toString(), Fact.BASE, new JarSelection(now).lastingDigests.getOrDefault(jar.symbolicName(), "")));
+        return new Choice(Kind.UPDATE, jar.symbolicName(), jar.digest(), Map.of(Fact.NAME, jar.name().text(), Fact.VERSION, jar.version().toString(),
+                Fact.FILE, jar.file().toString(), Fact.BASE, new JarSelection(now).lastingDigests.getOrDefault(jar.symbolicName(), "")));
     }
 
     /**
@@ -81,7 +129,8 @@ public record Choices(List<Choice> all) {
         BundleJar jar = entry.jar();
         Choices result = jar.source() != JarSource.FOLDER ? this : with(new Choice(Kind.DEPLOYED, jar.symbolicName(), jar.digest(), Map.of(Fact.OWNER, owner,
                 Fact.NAME, jar.name().text(), Fact.FILE, jar.file().toString(), Fact.PROTECTS, String.valueOf(entry.importance() == Importance.PROTECTION))));
-        String origin = jar.source() == JarSource.KEPT ? find(Kind.UPDATE, jar.symbolicName()).orElseThrow().fact(Fact.OWNER) : owner;
+        String origin = jar.source() == JarSource.KEPT ? of(Kind.UPDATE).stream().filter(update -> update.value.equals(jar.digest()))
+                .map(update -> update.fact(Fact.OWNER)).findFirst().orElse(owner) : owner;
         return engines.filter(ids -> jar.source() != JarSource.COPY && !(ids.isEmpty() && jar.manifest().offers().isEmpty())).map(ids -> result.with(
                 new Choice(Kind.PROVIDER, jar.symbolicName(), jar.digest(), Map.of(Fact.OWNER, origin, Fact.ENGINES, String.join(",", ids))))).orElse(result);
     }
@@ -103,55 +152,39 @@ public record Choices(List<Choice> all) {
         for (Choice last : of(Kind.DEPLOYED)) {
             List<String> files = in.folderJars().stream().filter(jar -> jar.symbolicName().equals(last.subject)).map(jar -> jar.file().toString()).toList();
             if (!JarSelection.hasUnusableFile(last, in) && !files.contains(last.fact(Fact.FILE))) {
-                Map<Fact, String> facts = new HashMap<>(last.facts);
-                files.forEach(file -> facts.put(Fact.FILE, file));
-                result = files.isEmpty() ? result.without(last::equals) : result.with(new Choice(last.kind, last.subject, last.value, facts));
+                result = files.isEmpty() ? result.without(last::equals) : result.with(last.with(Fact.FILE, files.getLast()));
             }
         }
         return result;
-    }
-
-    /** Of temporary choices, those that have not ended with a change of their jar. */
-    public Choices inEffect(Plan plan) {
-        return without(choice -> choice.kind != Kind.SETTING
-                && plan.find(choice.subject).filter(entry -> choice.kind == Kind.STATE || entry.jar().source() == JarSource.TEMPORARY).isEmpty());
     }
 
     public boolean hasJar(String digest) {
         return all.stream().anyMatch(choice -> choice.value.equals(digest));
     }
 
+    static Choices of(Stream<Choice> entries) {
+        return new Choices(entries.sorted(Comparator.comparing(Choice::subject).thenComparing(Choice::kind).thenComparing(Choice::scope)).toList());
+    }
+
     public List<Choice> of(Kind kind) {
         return all.stream().filter(choice -> choice.kind == kind).toList();
     }
 
+    /** The entry with the narrowest scope. */
     public Optional<Choice> find(Kind kind, String subject) {
-        return of(kind).stream().filter(choice -> choice.subject.equals(subject)).findFirst();
+        return of(kind).stream().filter(choice -> choice.subject.equals(subject)).max(Comparator.comparing(Choice::scope));
+    }
+
+    /** The narrowest choice of a rollout for the subject of another choice. */
+    Optional<Choice> rolledOut(Choice of) {
+        return all.stream().filter(choice -> choice.hasSubjectOf(of) && choice.scope.isRolledOut()).max(Comparator.comparing(Choice::scope));
     }
 
     public Choices with(Choice added) {
-        return new Choices(Stream.concat(without(added.kind, added.subject).all.stream(), Stream.of(added))
-                .sorted(Comparator.comparing(Choice::subject).thenComparing(Choice::kind)).toList());
-    }
-
-    public Choices without(Kind kind, String subject) {
-        return without(choice -> choice.kind == kind && choice.subject.equals(subject));
+        return of(Stream.concat(without(added::hasPlaceOf).all.stream(), Stream.of(added)));
     }
 
     public Choices without(Predicate<Choice> removed) {
         return new Choices(all.stream().filter(removed.negate()).toList());
-    }
-
-    /** Without the settings of these flags. The mode of compaction and its retention end together. */
-    public Choices withoutSettings(Set<String> flags) {
-        Set<String> pair = Set.of(ChosenFlags.MODE, ChosenFlags.RETENTION);
-        boolean endsPair = find(Kind.SETTING, ChosenFlags.MODE).isPresent() && flags.stream().anyMatch(pair::contains);
-        return without(choice -> choice.kind == Kind.SETTING && (flags.contains(choice.subject) || endsPair && pair.contains(choice.subject)));
-    }
-
-    /** Without the operator's choices for the bundle or flag of this name. */
-    public Choices reset(String name) {
-        return withoutSettings(Set.of(name))
-                .without(choice -> choice.shown("").isPresent() && (choice.fact(Fact.NAME).equals(name) || choice.subject.equals(name)));
     }
 }

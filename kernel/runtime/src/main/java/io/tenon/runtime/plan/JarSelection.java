@@ -1,5 +1,7 @@
 package io.tenon.runtime.plan;
 
+import io.tenon.api.deploy.ChoiceStatus.Scope;
+import io.tenon.api.deploy.ChoiceStatus.Standing;
 import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.runtime.plan.Choices.Choice;
 import io.tenon.runtime.plan.Choices.Fact;
@@ -18,8 +20,8 @@ import java.util.stream.Stream;
 import org.osgi.framework.Version;
 
 /**
- * The first half of the {@link Plan}: it selects the jar of each bundle. Each source replaces the one before it: the installation, the folder, a kept update,
- * a temporary update. A bundle that has no jar after that keeps its last one as long as the data or another bundle need it.
+ * The first half of the {@link Plan}: it selects the jar of each bundle. The narrowest choice counts, and a jar in the folder is a choice for this member
+ * that yields to a kept one. A bundle that has no jar after that keeps its last one as long as the data or another bundle need it.
  */
 final class JarSelection {
     /** The results, by symbolic name. */
@@ -30,17 +32,24 @@ final class JarSelection {
     final Set<String> deployed = new TreeSet<>();
     /** The bundles that have run as protections, and that the operator has not removed. */
     final Map<String, Choice> protections = new TreeMap<>();
+    /** The fixes of shipped bundles that the cluster has chosen, and whose jars cannot run. */
+    final Map<String, Choice> lostFixes = new TreeMap<>();
+    /** The updates, each with the standing that it would have alone. */
+    final List<RankedChoice> judged = new ArrayList<>();
     private final Plan.Inputs in;
+    private final Choices choices;
 
     JarSelection(Plan.Inputs inputs) {
         in = inputs;
+        choices = inputs.choices();
         in.installation().jars().forEach(jar -> jars.putIfAbsent(jar.symbolicName(), jar));
         selectFromFolder();
-        in.stored().of(Kind.UPDATE).forEach(this::selectKept);
+        choices.of(Kind.UPDATE).stream().filter(update -> update.scope() != Scope.UNTIL_RESTART).forEach(update -> judged.add(judge(update)));
+        RankedChoice.counting(judged).forEach(this::selectLasting);
         // A temporary update ends when the operator deploys or removes a lasting jar.
         jars.forEach((name, jar) -> lastingDigests.put(name, jar.digest()));
-        in.temporary().of(Kind.UPDATE).stream().filter(update -> update.fact(Fact.BASE).equals(lastingDigests.getOrDefault(update.subject(), "")))
-                .forEach(update -> copy(update, JarSource.TEMPORARY).ifPresent(this::select));
+        choices.of(Kind.UPDATE).stream().filter(update -> update.scope() == Scope.UNTIL_RESTART)
+                .filter(update -> update.fact(Fact.BASE).equals(lastingDigests.getOrDefault(update.subject(), ""))).forEach(this::selectTemporary);
         jars.values().stream().filter(jar -> jar.source() == JarSource.COPY && in.folder().isPresent()).forEach(jar -> warn(jar.symbolicName(),
                 "a copy of " + jar.text() + " stands in for an unusable jar in deploy; replace that jar, because removing it also ends the copy"));
         for (int before = -1; before < jars.size();) {
@@ -74,20 +83,48 @@ final class JarSelection {
         return in.folder().map(files -> files.containsKey(file) && files.get(file).filter(in::isUsable).isEmpty()).orElse(true);
     }
 
-    private void selectKept(Choice update) {
-        String unused = "the kept update to " + update.fact(Fact.NAME) + " " + update.fact(Fact.VERSION) + " is not used: ";
-        Optional<Version> shipped = in.installation().find(update.subject()).map(BundleJar::version);
-        if (shipped.filter(now -> !now.toString().equals(update.fact(Fact.BASE)) && now.compareTo(new Version(update.fact(Fact.VERSION))) >= 0).isPresent()) {
-            warn(update.subject(), unused + "the installation has " + shipped.get() + " now" + resetAdvice(update.fact(Fact.NAME)));
-        } else {
-            copy(update, JarSource.KEPT).ifPresentOrElse(this::select, () -> warn(update.subject(), unused + failure(update)));
-        }
+    /** The updates of one bundle are judged from the widest to the narrowest. */
+    private RankedChoice judge(Choice update) {
+        String name = update.subject();
+        Version version = new Version(update.fact(Fact.VERSION));
+        Optional<Version> shipped = in.installation().find(name).map(BundleJar::version);
+        Optional<BundleJar> jar = copy(update, JarSource.KEPT);
         if (shipped.isEmpty()) {
             noteProtection(update);
-        } else if (jars.get(update.subject()).source() == JarSource.KEPT && in.stored().find(Kind.DEPLOYED, update.subject()).isEmpty()) {
+        }
+        Optional<String> obsolete = shipped.filter(now -> !now.toString().equals(update.fact(Fact.BASE)) && now.compareTo(version) >= 0)
+                .map(now -> "the installation has " + now + " now")
+                .or(() -> jar.flatMap(usable -> in.installation().misfit(usable.manifest())).map(misfit -> "it " + misfit));
+        if (obsolete.isPresent()) {
+            return new RankedChoice(update, Standing.UNUSABLE, obsolete.get() + "; remove the choice with '" + RankedChoice.resetCommand(update) + "'");
+        } else if (jar.isEmpty()) {
+            shipped.filter(_ -> update.scope().isRolledOut()).ifPresent(_ -> lostFixes.put(name, update));
+            return new RankedChoice(update, Standing.UNUSABLE, failure(update));
+        }
+        Optional<String> fix = judged.reversed().stream().filter(wider -> update.scope() == Scope.KEPT && !wider.isConflict() && wider.choice().hasSubjectOf(update))
+                .findFirst().map(wider -> wider.choice().fact(Fact.VERSION)).filter(chosen -> new Version(chosen).compareTo(version) >= 0);
+        Optional<BundleJar> newer = Optional.ofNullable(jars.get(name))
+                .filter(own -> update.scope() == Scope.CLUSTER && !own.isShipped() && own.version().compareTo(version) > 0);
+        return fix.map(chosen -> new RankedChoice(update, Standing.REFUSED, "the cluster has chosen " + chosen + ", and only a newer jar replaces that"))
+                .or(() -> newer.map(own -> new RankedChoice(update, Standing.HIDDEN, own.file() + " has the newer " + own.version())))
+                .orElse(new RankedChoice(update, Standing.COUNTS, ""));
+    }
+
+    private void selectLasting(Choice update) {
+        copy(update, JarSource.KEPT).ifPresent(this::select);
+        if (in.installation().find(update.subject()).isPresent() && in.stored().find(Kind.DEPLOYED, update.subject()).isEmpty()) {
             // A jar of the folder that is not used, and never was, turns nothing on.
             deployed.remove(update.subject());
         }
+    }
+
+    private void selectTemporary(Choice update) {
+        copy(update, JarSource.TEMPORARY).ifPresent(jar -> {
+            select(jar);
+            if (jar.equals(jars.get(update.subject()))) {
+                judged.add(new RankedChoice(update, Standing.COUNTS, ""));
+            }
+        });
     }
 
     private void noteProtection(Choice choice) {
@@ -123,16 +160,11 @@ final class JarSelection {
                 .map(jar -> jar.from(source, choice.fact(Fact.FILE).isEmpty() ? jar.file() : Path.of(choice.fact(Fact.FILE))));
     }
 
-    private static String resetAdvice(String bundle) {
-        return "; remove the choice with 'choices reset " + bundle + "', or that of a cluster with 'rollout reset " + bundle + " --yes'";
-    }
-
     /** A jar of another release selects no version, but its bundle stays turned on: it may be a protection. */
     private void select(BundleJar jar) {
         Optional<String> misfit = in.installation().misfit(jar.manifest());
         if (misfit.isPresent()) {
-            warn(jar.symbolicName(), jar.source() == JarSource.KEPT ? jar.text() + " " + misfit.get() + resetAdvice(jar.name().text())
-                    : jar.text() + " from " + jar.file() + " " + misfit.get());
+            warn(jar.symbolicName(), jar.text() + " from " + jar.file() + " " + misfit.get());
         } else if (!in.installation().isKernelOrLibrary(jar.symbolicName())) {
             jars.put(jar.symbolicName(), jar);
         }

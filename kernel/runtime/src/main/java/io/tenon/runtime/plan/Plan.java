@@ -3,6 +3,7 @@ package io.tenon.runtime.plan;
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.deploy.ChoiceStatus.Standing;
 import io.tenon.api.deploy.PlannedBundle.Importance;
 import io.tenon.api.deploy.PlannedBundle.RunState;
 import io.tenon.api.status.Lack;
@@ -17,18 +18,46 @@ import java.util.stream.Stream;
  * The jar of each bundle, whether it runs, and why. A start and a live change both carry out such a plan (ADR 17). All maps have symbolic names as keys.
  *
  * @param bundles   those of the installation first, in their order
+ * @param choices   those of jars and states, with their standings
  * @param warnings  conflicts and outdated jars
  * @param errors    mistakes in the profile or the flags, which end a start
  * @param obstacles protections that have no usable jar; a start serves no client while there is one
  */
-public record Plan(Map<String, Entry> bundles, Map<String, String> warnings, List<String> errors, List<Lack> obstacles) {
+public record Plan(Map<String, Entry> bundles, List<RankedChoice> choices, Map<String, String> warnings, List<String> errors, List<Lack> obstacles) {
+    /** Why a bundle has its state. */
+    public enum Ground {
+        PROFILE,
+        /** The operator has brought its jar. */
+        JAR,
+        /** It runs only if a flag is set. */
+        AWAITS_FLAG,
+        /** A word of {@code --tenon-bundles}. */
+        BUNDLES_FLAG,
+        /** Its switch is off, or is set to its default. */
+        SWITCH,
+        /** A flag asks for its feature. */
+        STARTING_FLAG,
+        /** A flag asks for it as a protection, so no lasting choice stops it. */
+        PROTECTING_FLAG,
+        LASTING_CHOICE,
+        TEMPORARY_CHOICE,
+        /** A temporary choice stops a protection that the next start runs. */
+        SUSPENDED_PROTECTION,
+        /** The member, its data or another bundle needs it. */
+        NEEDED
+    }
+
+    /** @param text the same for operators, in a few words */
+    public record Reason(Ground ground, String text) {
+    }
+
     /**
      * One bundle.
      *
      * @param flag  the flag that names the bundle; empty if there is none
      * @param level it starts when the framework has reached this start level
      */
-    public record Entry(BundleJar jar, RunState state, String reason, String flag, Importance importance, int level) {
+    public record Entry(BundleJar jar, RunState state, Reason reason, String flag, Importance importance, int level) {
     }
 
     /**
@@ -41,6 +70,10 @@ public record Plan(Map<String, Entry> bundles, Map<String, String> warnings, Lis
      */
     public record Inputs(Installation installation, Optional<Map<String, Optional<BundleJar>>> folder, Choices stored, Choices temporary,
                          Map<String, BundleJar> copies, Map<String, String> failed, Set<String> engines) {
+        Choices choices() {
+            return new MemberChoices(stored, temporary).inForce();
+        }
+
         boolean isUsable(BundleJar jar) {
             return !failed.containsKey(jar.digest());
         }
@@ -69,7 +102,32 @@ public record Plan(Map<String, Entry> bundles, Map<String, String> warnings, Lis
 
     /** A pure function: it reads no file, clock or framework. */
     public static Plan of(Inputs inputs, Request request) {
-        return new StateSelection(inputs, request, new JarSelection(inputs)).plan();
+        Plan plan = new StateSelection(inputs, request, new JarSelection(inputs)).plan();
+        plan.checkInvariants();
+        return plan;
+    }
+
+    /** @throws IllegalStateException the selection has a bug */
+    private void checkInvariants() {
+        bundles.forEach((name, entry) -> require(entry.state != RunState.STOPPED || entry.importance != Importance.ESSENTIAL
+                || entry.reason.ground == Ground.TEMPORARY_CHOICE, name, "is essential, and is stopped for good"));
+        for (RankedChoice ranked : choices) {
+            Choices.Choice choice = ranked.choice();
+            String name = choice.subject();
+            List<RankedChoice> counting = choices.stream().filter(other -> other.counts() && other.choice().hasSubjectOf(choice)).toList();
+            require(counting.size() <= 1, name, "has several choices that count");
+            require(ranked.standing() != Standing.HIDDEN || counting.stream().allMatch(winner -> winner.choice().scope().compareTo(choice.scope()) > 0),
+                    name, "has a choice that a wider one hides");
+            find(name).filter(entry -> ranked.counts() && entry.level > Installation.KERNEL_LEVEL)
+                    .map(entry -> choice.kind() == Choices.Kind.STATE ? entry.state.name() : entry.jar.digest())
+                    .ifPresent(planned -> require(planned.equals(choice.value()), name, "differs from the choice that counts"));
+        }
+    }
+
+    private static void require(boolean invariant, String bundle, String violation) {
+        if (!invariant) {
+            throw new IllegalStateException("the plan is inconsistent: the bundle " + bundle + " " + violation);
+        }
     }
 
     /** The jars of the plan. They do not depend on the flags, which can be read only when the jars have declared them. */
@@ -79,6 +137,11 @@ public record Plan(Map<String, Entry> bundles, Map<String, String> warnings, Lis
 
     public Optional<Entry> find(String symbolicName) {
         return Optional.ofNullable(bundles.get(symbolicName));
+    }
+
+    /** The bundle that operators call so. */
+    public Optional<Entry> named(String name) {
+        return bundles.values().stream().filter(entry -> entry.jar.name().text().equals(name)).findFirst();
     }
 
     public RunState state(String symbolicName) {

@@ -6,13 +6,18 @@ import static io.tenon.api.deploy.PlannedBundle.RunState.STOPPED;
 
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.CorruptionChecks;
+import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.config.FlagTable;
 import io.tenon.api.deploy.BundleName;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
+import io.tenon.api.deploy.ChoiceStatus.Standing;
 import io.tenon.api.deploy.PlannedBundle.Importance;
 import io.tenon.api.deploy.PlannedBundle.RunState;
 import io.tenon.api.status.Lack;
 import io.tenon.runtime.plan.Choices.Choice;
 import io.tenon.runtime.plan.Choices.Fact;
 import io.tenon.runtime.plan.Choices.Kind;
+import io.tenon.runtime.plan.Plan.Ground;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -48,7 +53,10 @@ final class StateSelection {
     /** The reason for each bundle that the profile should have named. */
     private final Map<String, String> unnamed = new LinkedHashMap<>();
 
-    private record Verdict(RunState state, String reason) {
+    /** The choices of states, each with the standing that it would have alone. */
+    private final Map<Choice, RankedChoice> judged = new LinkedHashMap<>();
+
+    private record Verdict(RunState state, Ground ground, String reason) {
     }
 
     StateSelection(Plan.Inputs inputs, Plan.Request request, JarSelection selection) {
@@ -56,7 +64,7 @@ final class StateSelection {
         this.selection = selection;
         in = inputs;
         jars = selection.jars;
-        byProfile = new Verdict(RUNNING, "profile " + request.profile());
+        byProfile = new Verdict(RUNNING, Ground.PROFILE, "profile " + request.profile());
         // A flag may name a bundle whose jar has failed.
         List<BundleName> names = Stream.of(in.installation().jars(), in.folderJars(), in.copies().values()).flatMap(Collection::stream).map(BundleJar::name)
                 .toList();
@@ -73,35 +81,43 @@ final class StateSelection {
             lookup.resolve(new Profiles.Word("@" + request.profile(), "--profile")).forEach(name -> verdicts.put(name, unlessWaiting(name, byProfile)));
         }
         applyFlags();
-        in.stored().of(Kind.STATE).forEach(this::applyKept);
+        Choices choices = in.choices();
+        choices.of(Kind.STATE).stream().filter(choice -> choice.scope() != Scope.UNTIL_RESTART).forEach(choice -> judged.put(choice, judge(choice, choices)));
+        RankedChoice.counting(judged.values()).forEach(choice -> verdicts.put(choice.subject(),
+                new Verdict(RunState.valueOf(choice.value()), Ground.LASTING_CHOICE, choice.scope().isRolledOut() ? "rollout" : "kept choice")));
         applyEssential();
-        applyTemporary(Set.of(RUNNING));
+        applyTemporary(choices, Set.of(RUNNING));
         // A profile lists its bundles, except for libraries: an import brings its exporter. Every other reason to run a bundle brings all that it needs.
         jars.keySet().stream().filter(name -> !verdicts.get(name).equals(byProfile) || !jars.get(name).isShipped()).toList()
                 .forEach(name -> bringNeeds(name, _ -> true));
         jars.keySet().forEach(name -> bringNeeds(name, need -> need.startsWith(BundleManifest.PACKAGE)));
-        applyTemporary(Set.of(STOPPED, ABSENT));
+        applyTemporary(choices, Set.of(STOPPED, ABSENT));
 
         if (errors.isEmpty() && !unnamed.isEmpty()) {
             errors.add("profile " + request.profile() + " is incomplete (" + in.installation().profiles().file() + "): " + String.join("; ", unnamed.values()));
         }
         Map<String, Plan.Entry> entries = new LinkedHashMap<>();
-        jars.forEach((name, jar) -> entries.put(name, new Plan.Entry(jar, state(name), verdicts.get(name).reason,
+        jars.forEach((name, jar) -> entries.put(name, new Plan.Entry(jar, state(name), new Plan.Reason(verdicts.get(name).ground, verdicts.get(name).reason),
                 byFlags.containsKey(name) ? byFlags.get(name).reason : "", importance(jar), level(name, new HashSet<>()))));
-        return new Plan(entries, selection.warnings, errors, lostProtections());
+        List<RankedChoice> ranked = RankedChoice.rank(Stream.concat(selection.judged.stream(), judged.values().stream()).toList());
+        ranked.stream().filter(RankedChoice::isConflict).forEach(conflict -> selection.warn(conflict.choice().subject(), conflict.note()));
+        return new Plan(entries, ranked, selection.warnings, errors, lostProtections());
     }
 
     /** The protections whose jars are all unusable. A jar that a serving member has rejected has never protected, and counts only if a flag asks for it. */
     private List<Lack> lostProtections() {
         Map<String, Lack> lost = new TreeMap<>();
         selection.protections.forEach((name, last) -> lost.put(name, new Lack("the protection " + last.fact(Fact.NAME), "clients", selection.failure(last)
-                + (last.kind() == Kind.UPDATE ? "; update it, or run: choices reset " + last.fact(Fact.NAME)
+                + (last.kind() == Kind.UPDATE ? "; update it, or run: " + RankedChoice.resetCommand(last)
                         : in.folder().isEmpty() ? "; correct that and restart" : "; replace or remove " + last.fact(Fact.FILE)))));
         in.folderJars().stream().filter(jar -> !in.isUsable(jar))
                 .filter(jar -> byFlags.containsKey(jar.symbolicName()) || in.stored().find(Kind.REJECTED, jar.digest()).isEmpty())
                 .filter(jar -> importance(jar) == Importance.PROTECTION).forEach(jar -> lost.put(jar.symbolicName(),
                         new Lack("the protection " + jar.name().text(), "clients", in.failed().get(jar.digest()) + "; replace or remove " + jar.file())));
         lost.keySet().removeIf(name -> state(name) == STOPPED || state(name) == RUNNING && jars.containsKey(name));
+        selection.lostFixes.values().stream().filter(fix -> state(fix.subject()) == RUNNING && jars.get(fix.subject()).isShipped())
+                .forEach(fix -> lost.put(fix.subject(), new Lack("the cluster's fix of " + fix.fact(Fact.NAME), "clients",
+                        selection.failure(fix) + "; update it, or run on another member: " + RankedChoice.resetCommand(fix))));
         return List.copyOf(lost.values());
     }
 
@@ -112,11 +128,12 @@ final class StateSelection {
         boolean isDeployed = selection.deployed.contains(name) || selection.protections.containsKey(name) && !isAdditional;
         Optional<String> awaited = declared(jar).filter(BundleFlags::isOnDemand).map(flags -> runsIf(flags.startingFlags()));
         if (isAdditional && isDeployed && awaited.isPresent()) {
-            verdicts.put(name, new Verdict(STOPPED, awaited.get()));
+            verdicts.put(name, new Verdict(STOPPED, Ground.AWAITS_FLAG, awaited.get()));
         } else if (isAdditional || isDeployed) {
-            verdicts.put(name, unlessWaiting(name, new Verdict(RUNNING, isDeployed ? "its jar is in deploy" : "added by the operator")));
+            verdicts.put(name, unlessWaiting(name, new Verdict(RUNNING, Ground.JAR, isDeployed ? "its jar is in deploy" : "added by the operator")));
         } else {
-            verdicts.put(name, new Verdict(jar.isShipped() ? ABSENT : STOPPED, awaited.orElse("not in profile " + request.profile())));
+            verdicts.put(name, new Verdict(jar.isShipped() ? ABSENT : STOPPED, awaited.isPresent() ? Ground.AWAITS_FLAG : Ground.PROFILE,
+                    awaited.orElse("not in profile " + request.profile())));
         }
     }
 
@@ -127,13 +144,13 @@ final class StateSelection {
     /** The installation's header counts too, so that no fix of a stopped API can open it. */
     private Verdict unlessWaiting(String name, Verdict verdict) {
         return manifests(name).map(manifest -> manifest.header(BundleManifest.STARTS_WITH))
-                .filter(flag -> !flag.isEmpty() && !request.flags().getOrDefault(flag, "").matches("(?i)1|t|true")).findFirst()
-                .map(flag -> new Verdict(STOPPED, runsIf(List.of(flag)))).orElse(verdict);
+                .filter(flag -> !flag.isEmpty() && !isOn(flag)).findFirst()
+                .map(flag -> new Verdict(STOPPED, Ground.AWAITS_FLAG, runsIf(List.of(flag)))).orElse(verdict);
     }
 
     private void applyFlags() {
         for (String word : request.words()) {
-            Verdict verdict = new Verdict(word.startsWith("-") ? STOPPED : RUNNING, FLAG + "=" + word);
+            Verdict verdict = new Verdict(word.startsWith("-") ? STOPPED : RUNNING, Ground.BUNDLES_FLAG, FLAG + "=" + word);
             boolean isGroup = word.contains("@") || word.contains("*");
             for (String name : lookup.resolve(new Profiles.Word(word.replaceFirst("^[-+]", ""), FLAG))) {
                 if (!isGroup || (verdict.state == RUNNING ? unlessWaiting(name, verdict).equals(verdict) : !in.installation().isKernelOrLibrary(name))) {
@@ -145,35 +162,69 @@ final class StateSelection {
         providers.getOrDefault(BundleManifest.SERVICE + "io.tenon.spi.node.StartCheck", List.of()).stream()
                 .filter(name -> state(name) == RUNNING && comparesFirst(jars.get(name))).forEach(name -> askFor(name, "experimental-initial-corrupt-check"));
         verdicts.putAll(byFlags);
-        // A flag that is explicitly off changes no state here, but can override a kept start.
-        jars.keySet().stream().filter(name -> state(name) != RUNNING).forEach(name -> manifests(name).map(one -> one.header(BundleManifest.STARTS_WITH))
-                .filter(request.given()::contains).forEach(flag -> byFlags.putIfAbsent(name,
-                        new Verdict(STOPPED, "--" + flag + "=" + request.flags().get(flag)))));
+        jars.forEach((name, jar) -> switchOf(jar).ifPresent(flag -> applySwitch(name, flag)));
+    }
+
+    private boolean isOn(String flag) {
+        return request.flags().getOrDefault(flag, "").matches("(?i)1|t|true");
+    }
+
+    private Optional<String> switchOf(BundleJar jar) {
+        return declared(jar).flatMap(flags -> flags.setting(BundleFlags.Setting.SWITCH))
+                .or(() -> manifests(jar.symbolicName()).map(one -> one.header(BundleManifest.STARTS_WITH)).filter(flag -> !flag.isEmpty()).findFirst());
+    }
+
+    /** A switch that is turned off stops its bundle. One that is set to its default changes no state, but can override an earlier choice. */
+    private void applySwitch(String name, String flag) {
+        Verdict verdict = new Verdict(isOn(flag) ? RUNNING : STOPPED, Ground.SWITCH, "--" + flag + (isOn(flag) ? "" : "=false"));
+        if (!isOn(flag) && FlagTable.find(flag).filter(known -> known.defaultValue().equals("true")).isPresent()) {
+            byFlags.put(name, verdict);
+            verdicts.computeIfPresent(name, (_, before) -> before.state == ABSENT ? before : verdict);
+        } else if (request.given().contains(flag) && isOn(flag) == (state(name) == RUNNING)) {
+            byFlags.putIfAbsent(name, verdict);
+        }
     }
 
     private void askFor(String name, String flag) {
-        Optional.ofNullable(byFlags.put(name, new Verdict(RUNNING, "--" + flag))).filter(earlier -> earlier.state == STOPPED)
+        Ground ground = isProtection(name) || DeclaredFlags.has(flag, BundleFlags.Trait.PROTECTS) ? Ground.PROTECTING_FLAG : Ground.STARTING_FLAG;
+        Optional.ofNullable(byFlags.put(name, new Verdict(RUNNING, ground, "--" + flag))).filter(earlier -> earlier.state == STOPPED)
                 .ifPresent(earlier -> errors.add(earlier.reason + " leaves out a bundle that --" + flag + " needs"));
     }
 
-    /** A kept choice overrides an earlier flag, and a later flag overrides the choice. A protection that a flag asks for always runs. */
-    private void applyKept(Choice choice) {
+    private boolean isProtection(String name) {
+        return jars.containsKey(name) && importance(jars.get(name)) == Importance.PROTECTION;
+    }
+
+    /** The choices of one bundle are judged from the widest to the narrowest. */
+    private RankedChoice judge(Choice choice, Choices all) {
         String name = choice.subject();
-        Verdict kept = new Verdict(RunState.valueOf(choice.value()), "kept choice");
-        // Turning off the flag of an API closes it, also if its start was kept while the flag was on. Removing a flag that was off does not.
-        Verdict flag = byFlags.getOrDefault(name, choice.fact(Fact.BASE).matches("|.*=(false|-.*)") ? kept : unlessWaiting(name, kept));
-        String subject = "the kept " + (kept.state == RUNNING ? "start" : "stop") + " of " + choice.fact(Fact.NAME);
-        boolean protects = flag.state == RUNNING && !flag.reason.startsWith(FLAG) && jars.containsKey(name)
-                && importance(jars.get(name)) == Importance.PROTECTION;
-        if (flag.state != kept.state && (protects || !flag.reason.equals(choice.fact(Fact.BASE)))) {
-            selection.warn(name, subject + " has no effect: " + (!byFlags.containsKey(name) ? choice.fact(Fact.BASE) + " was removed later"
-                    : flag.reason + (protects ? " asks for this protection" : " was set later")));
-            return;
+        RunState wanted = RunState.valueOf(choice.value());
+        Optional<Verdict> against = Optional.ofNullable(byFlags.get(name)).filter(flag -> flag.state != wanted);
+        if (wanted == RUNNING && !jars.containsKey(name)) {
+            return new RankedChoice(choice, Standing.UNUSABLE, "the bundle has no usable jar");
+        } else if (against.filter(flag -> flag.ground == Ground.PROTECTING_FLAG).isPresent()) {
+            return new RankedChoice(choice, Standing.REFUSED, against.get().reason + " asks for this protection");
+        } else if (wanted == STOPPED && choice.scope() == Scope.KEPT && isProtection(name)
+                && all.rolledOut(choice).filter(chosen -> chosen.value().equals(RUNNING.name()) && judged.get(chosen).counts()).isPresent()) {
+            return new RankedChoice(choice, Standing.REFUSED, "the cluster has chosen this protection");
         }
-        verdicts.put(name, kept);
-        if (flag.state != kept.state || !jars.containsKey(name)) {
-            selection.warn(name, subject + (jars.containsKey(name) ? " overrides " + flag.reason : " has no effect: the bundle has no usable jar"));
+        return laterChange(choice, against).map(change -> new RankedChoice(choice, Standing.FLAG_CHANGED, change))
+                .orElse(new RankedChoice(choice, Standing.COUNTS, against.map(Verdict::reason).orElse("")));
+    }
+
+    /**
+     * How the flags were changed after a choice. The release 0.4.0, whose choices have no author, has not recorded a switch that is on by default, and has
+     * closed an API whose flag was removed. An upgrade must change neither result.
+     */
+    private Optional<String> laterChange(Choice choice, Optional<Verdict> against) {
+        String base = choice.fact(Fact.BASE);
+        Optional<Verdict> changed = against.filter(flag -> !flag.reason.equals(base));
+        if (!choice.author().isEmpty()) {
+            return changed.map(flag -> flag.reason + " was set later");
         }
+        return changed.filter(flag -> flag.ground != Ground.SWITCH || flag.state == STOPPED).map(flag -> flag.reason + " was set later")
+                .or(() -> manifests(choice.subject()).map(manifest -> "--" + manifest.header(BundleManifest.STARTS_WITH)).filter(base::equals)
+                        .filter(_ -> choice.scope() == Scope.KEPT && !byFlags.containsKey(choice.subject())).findFirst().map(flag -> flag + " was removed later"));
     }
 
     private void applyEssential() {
@@ -196,10 +247,18 @@ final class StateSelection {
                 });
     }
 
-    private void applyTemporary(Set<RunState> states) {
-        in.temporary().of(Kind.STATE).stream().filter(choice -> states.contains(RunState.valueOf(choice.value())))
-                .filter(choice -> !state(choice.subject()).name().equals(choice.value()))
-                .forEach(choice -> verdicts.put(choice.subject(), new Verdict(RunState.valueOf(choice.value()), "temporary choice")));
+    private void applyTemporary(Choices choices, Set<RunState> states) {
+        for (Choice choice : choices.of(Kind.STATE)) {
+            String name = choice.subject();
+            RunState wanted = RunState.valueOf(choice.value());
+            if (choice.scope() == Scope.UNTIL_RESTART && states.contains(wanted)) {
+                judged.put(choice, new RankedChoice(choice, Standing.COUNTS, ""));
+                boolean suspends = state(name) == RUNNING && (isProtection(name) || verdicts.get(name).ground == Ground.PROTECTING_FLAG) && !essential.contains(name);
+                if (state(name) != wanted) {
+                    verdicts.put(name, new Verdict(wanted, suspends ? Ground.SUSPENDED_PROTECTION : Ground.TEMPORARY_CHOICE, "temporary choice"));
+                }
+            }
+        }
     }
 
     /** The needs of the installation's version count too, because a rollback may return to it. A stopped bundle needs only packages. */
@@ -223,10 +282,12 @@ final class StateSelection {
     }
 
     private void require(String name, String reason) {
-        if (state(name) == STOPPED && (byFlags.containsKey(name) || in.stored().find(Kind.STATE, name).isPresent())) {
+        if (state(name) == STOPPED && byFlags.containsKey(name) && verdicts.get(name).ground != Ground.LASTING_CHOICE) {
             selection.warn(name, label(name) + " cannot be left out (" + verdicts.get(name).reason + "): it is " + reason);
         }
-        verdicts.put(name, new Verdict(RUNNING, reason));
+        judged.replaceAll((choice, ranked) -> ranked.counts() && choice.subject().equals(name) && !choice.value().equals(RUNNING.name())
+                ? new RankedChoice(choice, Standing.REFUSED, "it is " + reason) : ranked);
+        verdicts.put(name, new Verdict(RUNNING, Ground.NEEDED, reason));
     }
 
     private Importance importance(BundleJar jar) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.deploy.ChoiceStatus.Scope;
 import io.tenon.runtime.plan.Choices.Choice;
 import io.tenon.runtime.plan.Choices.Fact;
 import io.tenon.runtime.plan.Choices.Kind;
@@ -36,6 +37,17 @@ class ChoiceStoreTest {
         assertEquals(CHOICES, golden.read());
         ChoiceStore.in(data).write(CHOICES);
         assertEquals(Files.readString(golden.file()), Files.readString(ChoiceStore.in(data).file()));
+    }
+
+    @Test
+    void rolledOutChoicesMatchTheirGoldenFileAndLeaveTheOtherAlone() throws IOException {
+        Choices all = CHOICES.with(new Choice(Kind.SETTING, "mail-text", "b", Map.of(Fact.NAME, "mail-text", Fact.BASE, "(not set)")).by(Scope.CLUSTER, "bob at m1"))
+                .with(new Choice(Kind.STATE, "io.tenon.edge.v2", "STOPPED", Map.of(Fact.NAME, "api-v2", Fact.BASE, "--enable-v2")).by(Scope.EXCEPTION, ""));
+        ChoiceStore store = ChoiceStore.in(data);
+        store.write(all);
+        assertEquals(Files.readString(ChoiceStore.in(Path.of("src/test/resources/golden/choices-1")).file()), Files.readString(store.file()));
+        assertEquals(Files.readString(Path.of("src/test/resources/golden/rolled-out-1/ROLLED-OUT")), Files.readString(store.rolledOutFile()));
+        assertEquals(all, store.read());
     }
 
     @Test

@@ -5,7 +5,7 @@ import static io.tenon.api.deploy.PlannedBundle.RunState.STOPPED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.tenon.api.deploy.BundleChoices.Lifetime;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
 import io.tenon.api.deploy.PlannedBundle.RunState;
 import java.util.ArrayList;
 import java.util.List;
@@ -168,11 +168,11 @@ class GeneratedPlanTest {
             }
         }
 
-        private Lifetime lifetime(String step, String name) {
-            Lifetime lifetime = any(List.of(Lifetime.values()));
+        private Scope lifetime(String step, String name) {
+            Scope lifetime = any(List.of(Scope.UNTIL_RESTART, Scope.KEPT));
             steps.add(step + " " + name + " " + lifetime);
             touched.add(name);
-            if (lifetime == Lifetime.UNTIL_RESTART) {
+            if (lifetime == Scope.UNTIL_RESTART) {
                 temporary.add(name);
             }
             return lifetime;
@@ -198,7 +198,7 @@ class GeneratedPlanTest {
         private void reset() {
             String name = any(subjects);
             steps.add("reset " + name);
-            node.stored = node.stored.reset(name);
+            node.stored = node.stored.without(choice -> choice.isCalled(name));
             touched.add(name);
         }
 

@@ -1,7 +1,8 @@
 package io.tenon.runtime.plan;
 
-import static io.tenon.api.deploy.BundleChoices.Lifetime.KEPT;
-import static io.tenon.api.deploy.BundleChoices.Lifetime.UNTIL_RESTART;
+import static io.tenon.api.deploy.ChoiceStatus.Scope.CLUSTER;
+import static io.tenon.api.deploy.ChoiceStatus.Scope.KEPT;
+import static io.tenon.api.deploy.ChoiceStatus.Scope.UNTIL_RESTART;
 import static io.tenon.api.deploy.PlannedBundle.RunState.ABSENT;
 import static io.tenon.api.deploy.PlannedBundle.RunState.RUNNING;
 import static io.tenon.api.deploy.PlannedBundle.RunState.STOPPED;
@@ -24,7 +25,8 @@ class PlanTest {
     private void assertPlanned(String name, RunState state, String warning) {
         Plan plan = node.settle();
         assertEquals(state, plan.state(name));
-        assertEquals(warning, plan.warnings().getOrDefault(name, ""));
+        assertEquals(warning, plan.warnings().getOrDefault(name, plan.choices().stream().filter(ranked -> ranked.counts() && ranked.choice().subject().equals(name))
+                .map(RankedChoice::note).findFirst().orElse("")));
     }
 
     @Test
@@ -62,7 +64,7 @@ class PlanTest {
     void groupBringsItsNeedsAndOpensNoApi() {
         node.profile = "minimal";
         node.words = List.of("@tools", "-option");
-        assertEquals("needed by tool", node.plan().bundles().get("gogo").reason());
+        assertEquals("needed by tool", node.plan().bundles().get("gogo").reason().text());
         assertPlanned("api-v2", ABSENT, "");
         assertPlanned("option", STOPPED, "");
     }
@@ -90,7 +92,7 @@ class PlanTest {
         node.update(jar("good", "lease", 4), KEPT);
         node.release = "4";
         assertPlanned("lease", RUNNING, "the kept update to lease 4.0.0 is not used: the installation has 4.0.0 now; remove the choice with "
-                + "'choices reset lease', or that of a cluster with 'rollout reset lease --yes'");
+                + "'choices reset lease'");
         assertEquals("", node.plan().digest("lease"));
     }
 
@@ -144,7 +146,7 @@ class PlanTest {
     @Test
     void additionalBundleWaitsUntilAFlagAsksForIt() {
         node.write("mail.jar", jar("good", "mail", 1));
-        assertEquals("runs if --mail-server is set", node.plan().bundles().get("mail").reason());
+        assertEquals("runs if --mail-server is set", node.plan().bundles().get("mail").reason().text());
         assertPlanned("mail", STOPPED, "");
         node.words = List.of("mail");
         assertPlanned("mail", RUNNING, "");
@@ -154,11 +156,56 @@ class PlanTest {
     }
 
     @Test
-    void removedFlagClosesAnApiWhoseStartWasKept() {
+    void removedFlagIsNoChange() {
         node.started.put("api-v2", "enable-v2");
         keep("api-v2", RUNNING);
         node.started.clear();
+        assertPlanned("api-v2", RUNNING, "");
+    }
+
+    @Test
+    void apiThatTheLastReleaseHasClosedStaysClosed() {
+        node.started.put("api-v2", "enable-v2");
+        node.stored = node.stored.with(Choices.state(node.plan().bundles().get("api-v2"), RUNNING));
+        node.started.clear();
         assertPlanned("api-v2", STOPPED, "the kept start of api-v2 has no effect: --enable-v2 was removed later");
+    }
+
+    @Test
+    void keptStateCountsOverTheClusters() {
+        keep("option", STOPPED);
+        node.choose(Choices.state(node.plan().bundles().get("option"), RUNNING), CLUSTER);
+        assertPlanned("option", STOPPED, "");
+    }
+
+    @Test
+    void keptStopCannotEndTheClustersProtection() {
+        node.update(jar("good", "filter", 1), CLUSTER);
+        keep("filter", STOPPED);
+        node.choose(Choices.state(node.plan().bundles().get("filter"), RUNNING), CLUSTER);
+        assertPlanned("filter", RUNNING, "the kept stop of filter has no effect: the cluster has chosen this protection");
+        node.choose(Choices.state(node.plan().bundles().get("filter"), STOPPED), UNTIL_RESTART);
+        assertEquals(Plan.Ground.SUSPENDED_PROTECTION, node.plan().bundles().get("filter").reason().ground());
+    }
+
+    @Test
+    void onlyANewerJarHidesTheClustersFix() {
+        node.write("tried.jar", jar("good", "lease", 4));
+        node.update(jar("own", "lease", 5), KEPT);
+        node.update(jar("fix", "lease", 5), CLUSTER);
+        assertEquals("fix lease 5", node.settle().digest("lease"));
+        node.write("next.jar", jar("good", "lease", 6));
+        assertEquals("good lease 6", node.settle().digest("lease"));
+        node.update(jar("good", "lease", 2), UNTIL_RESTART);
+        assertEquals("good lease 2", node.settle().digest("lease"));
+    }
+
+    @Test
+    void fixOfTheClusterThatFailsHoldsTheStart() {
+        node.update(jar("broken", "lease", 4), CLUSTER);
+        assertEquals(List.of("the cluster's fix of lease"), node.settle().obstacles().stream().map(Lack::missing).toList());
+        node.release = "4";
+        assertEquals(List.of(), node.settle().obstacles());
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.tenon.runtime.plan;
 import static io.tenon.api.deploy.PlannedBundle.RunState.RUNNING;
 
 import io.tenon.api.config.BundleFlags;
-import io.tenon.api.deploy.BundleChoices;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
 import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.runtime.plan.Choices.Choice;
 import io.tenon.runtime.plan.Choices.Kind;
@@ -85,15 +85,17 @@ final class PlannedNode {
         folder.put(file, Optional.of(jar.from(JarSource.FOLDER, Path.of(file))));
     }
 
-    void update(BundleJar jar, BundleChoices.Lifetime lifetime) {
+    void update(BundleJar jar, Scope lifetime) {
         copies.put(jar.digest(), jar);
-        choose(lifetime == BundleChoices.Lifetime.KEPT ? Choices.keptUpdate(jar, inputs().installation().find(jar.symbolicName()), "")
-                : Choices.temporaryUpdate(jar, inputs()), lifetime);
+        Optional<BundleJar> shipped = inputs().installation().find(jar.symbolicName()).filter(_ -> lifetime == Scope.KEPT);
+        choose(lifetime == Scope.UNTIL_RESTART ? Choices.temporaryUpdate(jar, inputs()) : Choices.keptUpdate(jar, shipped, "root"), lifetime);
     }
 
-    void choose(Choice choice, BundleChoices.Lifetime lifetime) {
-        temporary = lifetime == BundleChoices.Lifetime.KEPT ? temporary.without(choice.kind(), choice.subject()) : temporary.with(choice);
-        stored = lifetime == BundleChoices.Lifetime.KEPT ? stored.with(choice) : stored;
+    void choose(Choice choice, Scope lifetime) {
+        var before = new MemberChoices(stored, temporary);
+        MemberChoices after = lifetime.isRolledOut() ? before.adopting(choice.by(lifetime, "alice")) : before.choosing(choice.by(lifetime, "alice"));
+        stored = after.stored();
+        temporary = after.temporary();
     }
 
     private Plan.Inputs inputs() {
@@ -122,7 +124,7 @@ final class PlannedNode {
                     .filter(_ -> inputs().installation().find(name).isEmpty()));
         }
         stored = stored.pruned(inputs(), plan);
-        temporary = temporary.inEffect(plan);
+        temporary = new MemberChoices(stored, temporary).inEffect(plan).temporary();
         serves |= plan.obstacles().isEmpty();
         stored = serves ? stored.withRejected(failed.keySet()) : stored;
         return plan;

@@ -1,6 +1,7 @@
 package io.tenon.blackbox.update;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -75,8 +76,9 @@ class ElectionOptionsIT {
     void preVoteFlagDisablesPreVote() {
         try (TenonServer server = TenonServer.start(directory.resolve("node.etcd"), "--pre-vote=false")) {
             String status = inForce(server.shell(), WITHOUT_PREVOTE);
-            assertEquals("none", OperatorShell.line(status, "option prevote"), status);
-            assertTrue(status.contains("Switched off by --pre-vote=false."), status);
+            assertFalse(status.contains("option prevote"), status);
+            server.shell().run("start", "raft-prevote").ok();
+            assertTrue(server.shell().run("config", "pre-vote", "--json").ok().contains("\"value\":\"true\""));
         }
     }
 }

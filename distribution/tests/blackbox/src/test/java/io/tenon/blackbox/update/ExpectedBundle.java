@@ -6,7 +6,7 @@ import static io.tenon.blackbox.update.OperatedBundle.ROCKSDB;
 import static io.tenon.blackbox.update.OperatedBundle.TOP;
 import static io.tenon.blackbox.update.OperatedBundle.WAL;
 
-import io.tenon.api.deploy.BundleChoices.Lifetime;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
 import io.tenon.blackbox.update.OperatorJars.JarVariant;
 import io.tenon.blackbox.update.OperatorStep.BundleStep;
 import io.tenon.blackbox.update.OperatorStep.RemoveJar;
@@ -152,7 +152,7 @@ final class ExpectedBundle {
     /** True if the node has to refuse this command. */
     boolean refuses(BundleStep step) {
         return (step instanceof UpdateBundle update && !update.jar().works())
-                || (step instanceof StopBundle stop && stop.lifetime() == Lifetime.KEPT && (isEssential() || (bundle == DELETE_LIMIT && flagged)));
+                || (step instanceof StopBundle stop && stop.lifetime() == Scope.KEPT && (isEssential() || (bundle == DELETE_LIMIT && flagged)));
     }
 
     void apply(BundleStep step) {
@@ -170,7 +170,7 @@ final class ExpectedBundle {
                 ranBeforeUpdate = temporaryJar.isPresent() ? ranBeforeUpdate : mustRun();
                 temporaryJar = Optional.of(update.jar().version());
                 temporaryJarMayHaveEnded = false;
-                if (update.lifetime() == Lifetime.KEPT) {
+                if (update.lifetime() == Scope.KEPT) {
                     keptJar = temporaryJar;
                     temporaryJar = Optional.empty();
                 }
@@ -199,9 +199,9 @@ final class ExpectedBundle {
         }
     }
 
-    private void choose(Optional<Boolean> state, Lifetime lifetime) {
+    private void choose(Optional<Boolean> state, Scope lifetime) {
         temporaryState = state;
-        if (lifetime == Lifetime.KEPT) {
+        if (lifetime == Scope.KEPT) {
             keptState = state;
             temporaryState = Optional.empty();
             flaggedWhenKept = flagged;

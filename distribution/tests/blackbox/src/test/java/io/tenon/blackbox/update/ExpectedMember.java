@@ -6,7 +6,7 @@ import static io.tenon.blackbox.update.OperatedBundle.ROCKSDB;
 import static io.tenon.blackbox.update.OperatedBundle.RULES;
 import static io.tenon.blackbox.update.OperatedBundle.V2;
 
-import io.tenon.api.deploy.BundleChoices.Lifetime;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
 import io.tenon.blackbox.update.OperatorStep.BundleStep;
 import io.tenon.blackbox.update.OperatorStep.FailedStart;
 import io.tenon.blackbox.update.OperatorStep.KillDuring;
@@ -45,7 +45,7 @@ final class ExpectedMember {
             case BundleStep change -> of(change.bundle()).apply(change);
             case SetSetting set -> {
                 temporarySetting = Optional.of(set.value());
-                keptSetting = set.lifetime() == Lifetime.KEPT ? temporarySetting : keptSetting;
+                keptSetting = set.lifetime() == Scope.KEPT ? temporarySetting : keptSetting;
             }
             case ResetSetting _ -> {
                 keptSetting = Optional.empty();

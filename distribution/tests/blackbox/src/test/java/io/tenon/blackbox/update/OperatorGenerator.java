@@ -12,7 +12,7 @@ import static io.tenon.blackbox.update.OperatedBundle.TOP;
 import static io.tenon.blackbox.update.OperatedBundle.V2;
 import static io.tenon.blackbox.update.OperatedBundle.WAL;
 
-import io.tenon.api.deploy.BundleChoices.Lifetime;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
 import io.tenon.blackbox.update.OperatorJars.JarVariant;
 import io.tenon.blackbox.update.OperatorJars.Quality;
 import io.tenon.blackbox.update.OperatorStep.BundleStep;
@@ -150,7 +150,7 @@ final class OperatorGenerator {
 
     /** Empty if the chosen step is impossible now. */
     private Optional<OperatorStep> liveStep() {
-        Lifetime lifetime = chance(60) ? Lifetime.KEPT : Lifetime.UNTIL_RESTART;
+        Scope lifetime = chance(60) ? Scope.KEPT : Scope.UNTIL_RESTART;
         if (chance(45)) {
             return folderStep();
         }
@@ -165,7 +165,7 @@ final class OperatorGenerator {
         return bundle == FELIX_LOG ? Optional.empty() : command(bundle, lifetime);
     }
 
-    private Optional<OperatorStep> command(OperatedBundle bundle, Lifetime lifetime) {
+    private Optional<OperatorStep> command(OperatedBundle bundle, Scope lifetime) {
         ExpectedBundle state = expected.of(bundle);
         if (state.hasKeptChoice() && !state.hasTemporaryChoice() && chance(35)) {
             return Optional.of(new ResetBundle(bundle));
@@ -181,7 +181,7 @@ final class OperatorGenerator {
             return Optional.of(new StartBundle(bundle, lifetime));
         }
         // A temporary stop of an essential bundle would be made, and end the service.
-        return Optional.of(new StopBundle(bundle, state.isEssential() ? Lifetime.KEPT : lifetime));
+        return Optional.of(new StopBundle(bundle, state.isEssential() ? Scope.KEPT : lifetime));
     }
 
     private Optional<OperatorStep> folderStep() {

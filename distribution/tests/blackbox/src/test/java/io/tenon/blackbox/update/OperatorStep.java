@@ -5,7 +5,7 @@ import static io.tenon.blackbox.update.OperatedBundle.DELETE_LIMIT;
 import static io.tenon.blackbox.update.OperatedBundle.ROCKSDB;
 import static io.tenon.blackbox.update.OperatedBundle.V2;
 
-import io.tenon.api.deploy.BundleChoices.Lifetime;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
 import io.tenon.blackbox.update.OperatorJars.JarVariant;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,21 +46,21 @@ sealed interface OperatorStep {
     record RemoveJar(OperatedBundle bundle, String file) implements FolderStep {
     }
 
-    record StartBundle(OperatedBundle bundle, Lifetime lifetime) implements BundleStep, ShellStep {
+    record StartBundle(OperatedBundle bundle, Scope lifetime) implements BundleStep, ShellStep {
         @Override
         public String command(Path jar) {
             return "start " + bundle.shortName + option(lifetime);
         }
     }
 
-    record StopBundle(OperatedBundle bundle, Lifetime lifetime) implements BundleStep, ShellStep {
+    record StopBundle(OperatedBundle bundle, Scope lifetime) implements BundleStep, ShellStep {
         @Override
         public String command(Path jar) {
             return "stop " + bundle.shortName + option(lifetime);
         }
     }
 
-    record UpdateBundle(JarVariant jar, Lifetime lifetime) implements BundleStep, ShellStep {
+    record UpdateBundle(JarVariant jar, Scope lifetime) implements BundleStep, ShellStep {
         @Override
         public OperatedBundle bundle() {
             return jar.bundle();
@@ -79,7 +79,7 @@ sealed interface OperatorStep {
         }
     }
 
-    record SetSetting(String value, Lifetime lifetime) implements ShellStep {
+    record SetSetting(String value, Scope lifetime) implements ShellStep {
         @Override
         public String command(Path jar) {
             return "config set " + SETTING + " " + value + option(lifetime);
@@ -146,7 +146,7 @@ sealed interface OperatorStep {
         }
     }
 
-    private static String option(Lifetime lifetime) {
-        return lifetime == Lifetime.KEPT ? " --keep" : "";
+    private static String option(Scope lifetime) {
+        return lifetime == Scope.KEPT ? " --keep" : "";
     }
 }

@@ -1,11 +1,13 @@
 package io.tenon.offline.choices;
 
-import io.tenon.api.deploy.BundleChoices.KeptChoice;
+import io.tenon.api.deploy.ChoiceStatus;
+import io.tenon.api.deploy.ChoiceStatus.Standing;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.runtime.plan.ChoiceStore;
 import io.tenon.runtime.plan.Choices;
+import io.tenon.runtime.plan.RankedChoice;
 import io.tenon.spi.command.CommandException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -23,6 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -30,7 +33,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(name = "choices", sortOptions = false, customSynopsis = "tenon util choices [reset NAME | reset --all] --data-dir=DIR", description = {
-    "Lists or resets the choices of bundles and settings that were made with --keep in the shell.",
+    "Lists or resets the choices of bundles and settings that were made with --keep or by a rollout.",
     "A reset needs a stopped member. For a running one, use \"choices\" in tenon shell."})
 public final class KeptChoicesCommand implements Callable<Integer> {
     @Spec
@@ -58,7 +61,7 @@ public final class KeptChoicesCommand implements Callable<Integer> {
     public static void warnIfLeftBehind(Path member, PrintWriter err) {
         ChoiceStore store = storeOf(member);
         try {
-            if (shown(store.read()).isEmpty()) {
+            if (shown(store.read().without(choice -> choice.scope().isRolledOut())).isEmpty()) {
                 return;
             }
             err.println("Warning: the kept choices of bundles and settings are not copied. Make them again on the new member; to list them, run: "
@@ -74,8 +77,9 @@ public final class KeptChoicesCommand implements Callable<Integer> {
         return new ChoiceStore(member.resolve(usual.subpath(1, usual.getNameCount())));
     }
 
-    private static List<KeptChoice> shown(Choices choices) {
-        return choices.all().stream().flatMap(choice -> choice.shown("").stream()).sorted(Comparator.comparing(KeptChoice::name)).toList();
+    private static List<ChoiceStatus> shown(Choices choices) {
+        return choices.all().stream().filter(choice -> choice.shownSubject().isPresent()).map(choice -> new RankedChoice(choice, Standing.COUNTS, "").status())
+                .sorted(Comparator.comparing(status -> status.subject().name())).toList();
     }
 
     @Override
@@ -93,15 +97,15 @@ public final class KeptChoicesCommand implements Callable<Integer> {
         if (!Files.notExists(folder.engines()) && !Files.isExecutable(folder.engines())) {
             throw new CommandException(folder.engines() + " cannot be read; run this command as the member's user or as root");
         }
-        List<KeptChoice> choices = lists ? shown(storeOf(folder.member()).read()) : resetWhileLocked(folder);
+        List<ChoiceStatus> choices = lists ? shown(storeOf(folder.member()).read()) : resetWhileLocked(folder);
         print(choices, lists ? "" : "removed: ", format);
         return 0;
     }
 
-    private void print(List<KeptChoice> choices, String prefix, OutputFormat format) {
+    private void print(List<ChoiceStatus> choices, String prefix, OutputFormat format) {
         PrintWriter out = command.commandLine().getOut();
-        List<String> rows = choices.stream().map(kept -> format.text(List.of(OutputFormat.Figure.ofText("name", "Name", "NAME", kept.name()),
-                OutputFormat.Figure.ofText("choice", "Choice", "CHOICE", kept.choice())))).toList();
+        List<String> rows = choices.stream().map(kept -> format.text(List.of(OutputFormat.Figure.ofText("name", "Name", "NAME", kept.subject().name()),
+                OutputFormat.Figure.ofText("choice", "Choice", "CHOICE", kept.command())))).toList();
         if (format == OutputFormat.JSON) {
             out.println("{\"choices\":[" + String.join(",", rows) + "]}");
         } else if (rows.isEmpty()) {
@@ -112,7 +116,7 @@ public final class KeptChoicesCommand implements Callable<Integer> {
     }
 
     /** Takes the launcher's locks and not the log's: a member whose start waits has not opened its log, and the log may be in another folder. */
-    private List<KeptChoice> resetWhileLocked(MemberFolder folder) throws IOException {
+    private List<ChoiceStatus> resetWhileLocked(MemberFolder folder) throws IOException {
         if (Files.notExists(folder.engines())) {
             return reset(storeOf(folder.member()));
         }
@@ -133,7 +137,7 @@ public final class KeptChoicesCommand implements Callable<Integer> {
     }
 
     /** Returns the removed choices. The node's own records stay, because they name the jar of the engine that has the data. */
-    private List<KeptChoice> reset(ChoiceStore store) throws IOException {
+    private List<ChoiceStatus> reset(ChoiceStore store) throws IOException {
         Choices before;
         try {
             before = store.read();
@@ -144,10 +148,13 @@ public final class KeptChoicesCommand implements Callable<Integer> {
             setAside(store);
             return List.of();
         }
-        Choices after = all ? before.without(choice -> choice.shown("").isPresent()) : before.reset(words.getLast());
-        List<KeptChoice> removed = shown(before.without(after.all()::contains));
+        Choices after = before.without(choice -> all ? choice.shownSubject().isPresent() : choice.isCalled(words.getLast()));
+        List<ChoiceStatus> removed = shown(before.without(after.all()::contains));
         if (!removed.isEmpty()) {
             writeAsOwner(store, after);
+            if (removed.stream().anyMatch(choice -> choice.scope().isRolledOut())) {
+                command.commandLine().getErr().println("Note: the member adopts the choices of rollouts again, unless --tenon-rollout-locked names them");
+            }
         } else if (!all) {
             throw new CommandException("no choice is kept for " + words.getLast() + "; without \"reset\", this command lists them");
         }
@@ -164,18 +171,20 @@ public final class KeptChoicesCommand implements Callable<Integer> {
 
     /** Root may run this command for a member of another user. */
     private static void writeAsOwner(ChoiceStore store, Choices choices) throws IOException {
-        if (Files.isSymbolicLink(store.folder()) || Files.isSymbolicLink(store.file())) {
+        if (Stream.of(store.folder(), store.file(), store.rolledOutFile()).anyMatch(Files::isSymbolicLink)) {
             throw new CommandException(store.file() + " is reached through a symbolic link, and is not changed");
         }
-        PosixFileAttributeView file = Files.getFileAttributeView(store.file(), PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-        PosixFileAttributes before = file.readAttributes();
+        PosixFileAttributes before = Files.readAttributes(store.file(), PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
         try {
             store.write(choices);
         } finally {
-            if (!file.getOwner().equals(before.owner())) {
-                file.setOwner(before.owner());
-                file.setGroup(before.group());
-                DurableFiles.sync(store.file());
+            for (Path written : Stream.of(store.file(), store.rolledOutFile()).filter(Files::exists).toList()) {
+                PosixFileAttributeView file = Files.getFileAttributeView(written, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+                if (!file.getOwner().equals(before.owner())) {
+                    file.setOwner(before.owner());
+                    file.setGroup(before.group());
+                    DurableFiles.sync(written);
+                }
             }
         }
     }

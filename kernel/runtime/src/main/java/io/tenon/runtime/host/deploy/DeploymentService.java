@@ -6,7 +6,13 @@ import static io.tenon.runtime.plan.ChosenFlags.RETENTION;
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.FlagTable;
 import io.tenon.api.config.LiveFlags;
+import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.BundleChoices;
+import io.tenon.api.deploy.ChoiceEffect;
+import io.tenon.api.deploy.ChoiceStatus;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
+import io.tenon.api.deploy.ChoiceStatus.Standing;
+import io.tenon.api.deploy.ChoiceStatus.Subject;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.DeployedFile;
 import io.tenon.api.deploy.Deployments;
@@ -14,18 +20,22 @@ import io.tenon.api.deploy.PlannedBundle;
 import io.tenon.api.deploy.PlannedBundle.Importance;
 import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.api.deploy.PlannedBundle.RunState;
+import io.tenon.api.deploy.RolledOutChoice;
+import io.tenon.api.status.ProblemSource;
+import io.tenon.runtime.host.deploy.RolledOutChanges.Stage;
 import io.tenon.runtime.plan.BundleJar;
 import io.tenon.runtime.plan.BundleManifest;
 import io.tenon.runtime.plan.Choices;
 import io.tenon.runtime.plan.Choices.Choice;
 import io.tenon.runtime.plan.Choices.Fact;
 import io.tenon.runtime.plan.Choices.Kind;
-import io.tenon.runtime.plan.ChosenFlags;
 import io.tenon.runtime.plan.Installation;
 import io.tenon.runtime.plan.InvalidJarException;
 import io.tenon.runtime.plan.Inventory;
+import io.tenon.runtime.plan.MemberChoices;
 import io.tenon.runtime.plan.Plan;
 import io.tenon.runtime.plan.Profiles;
+import io.tenon.runtime.plan.RankedChoice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +52,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.jar.JarFile;
+import java.util.stream.Collectors;
 import org.osgi.framework.BundleContext;
 
 /**
@@ -68,9 +79,10 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
         supervisor = new Supervisor(bundles, health, trialVersions, state);
         // A bundle may set a live flag on any thread, also while it starts, so the caller does not wait for the record of that value.
         LiveFlagRegistry live = new LiveFlagRegistry(bundles, (flag, value) -> supervisor.runSoon(() -> Optional.of(flag).filter(FlagTable::isLive)
-                .ifPresent(_ -> state.choose(state.stored, state.temporary.with(setting(flag, value))))));
+                .ifPresent(_ -> choose(flags.chosen().choice(flag, value), Origin.TEMPORARY))));
         changer = new FlagChanger(supervisor, state, live, health);
         bundles.registerService(Supplier.class, (Supplier<?>) flags::restartRefusal, new Hashtable<>(Map.of("tenon.restart.refusal", true)));
+        bundles.registerService(ProblemSource.class, () -> supervisor.report().problems(), new Hashtable<>());
         supervisor.begin();
     }
 
@@ -81,15 +93,14 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
     private DeployOutcome change(Object subject, Callable<DeployOutcome> command) {
         return supervisor.run(() -> {
             Choices stored = state.stored;
-            Choices temporary = state.temporary;
+            MemberChoices lasting = state.choices();
             try {
                 DeployOutcome outcome = command.call();
                 if (outcome.isDone()) {
                     if (!state.stored.equals(stored)) {
                         state.inventory.save(state.stored);
                     }
-                    stored = state.stored;
-                    temporary = state.temporary;
+                    lasting = state.choices();
                 }
                 return outcome;
             } catch (IOException failure) {
@@ -99,14 +110,13 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
             } catch (BadFlagException invalid) {
                 return new DeployOutcome.Refused(invalid.getMessage());
             } finally {
-                state.choose(stored, temporary);
+                state.choose(lasting);
             }
         });
     }
 
-    private void choose(Choice choice, Lifetime lifetime) {
-        state.temporary = lifetime == Lifetime.KEPT ? state.temporary.without(choice.kind(), choice.subject()) : state.temporary.with(choice);
-        state.stored = lifetime == Lifetime.KEPT ? state.stored.with(choice) : state.stored;
+    private void choose(Choice choice, Origin origin) {
+        state.choose(state.choices().choosing(choice.by(origin.scope(), origin.author())));
     }
 
     /** @param unchanged the answer if the bundle already is as the plan says */
@@ -117,32 +127,22 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
     }
 
     @Override
-    public DeployOutcome start(String bundle, Lifetime lifetime) {
-        return change(bundle, () -> set(bundle, RunState.RUNNING, lifetime));
+    public DeployOutcome start(String bundle, Origin origin) {
+        return change(bundle, () -> set(bundle, RunState.RUNNING, origin));
     }
 
     @Override
-    public DeployOutcome stop(String bundle, Lifetime lifetime) {
-        return change(bundle, () -> set(bundle, RunState.STOPPED, lifetime));
+    public DeployOutcome stop(String bundle, Origin origin) {
+        return change(bundle, () -> set(bundle, RunState.STOPPED, origin));
     }
 
     @Override
     public DeployOutcome uninstall(String bundle) {
-        return change(bundle, () -> set(bundle, RunState.ABSENT, Lifetime.UNTIL_RESTART));
-    }
-
-    @Override
-    public DeployOutcome checkState(String bundle, RunState wanted) {
-        return change(bundle, () -> {
-            Runnable goBack = state.choose(state.stored, state.temporary);
-            Optional<DeployOutcome> refusal = chooseState(bundle, wanted, Lifetime.KEPT);
-            goBack.run();
-            return refusal.orElse(new DeployOutcome.Done("that choice can be kept", Duration.ZERO));
-        });
+        return change(bundle, () -> set(bundle, RunState.ABSENT, Origin.TEMPORARY));
     }
 
     /** Returns the refusal, if there is one. */
-    private Optional<DeployOutcome> chooseState(String bundle, RunState wanted, Lifetime lifetime) {
+    private Optional<DeployOutcome> chooseState(String bundle, RunState wanted, Origin origin) {
         Optional<Plan.Entry> known = state.plan().find(bundle);
         if (known.isEmpty()) {
             return Optional.of(new DeployOutcome.Refused("there is no usable jar of " + bundle));
@@ -154,28 +154,28 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
         if (pin.isPresent() || wanted == RunState.ABSENT && entry.importance() == Importance.ESSENTIAL) {
             return Optional.of(new DeployOutcome.Refused(name + " " + pin.orElse("is not removed: the member cannot serve without it; update replaces it")));
         }
-        choose(Choices.state(entry, wanted), lifetime);
+        choose(Choices.state(entry, wanted), origin);
         Plan next = state.lastingPlan();
-        if (lifetime == Lifetime.KEPT && next.state(bundle) != wanted) {
+        if (origin.isKept() && next.state(bundle) != wanted) {
             return Optional.of(new DeployOutcome.Refused("nothing was changed, because that choice cannot be kept: " + next.find(bundle)
-                    .map(then -> "the next start has to run " + name + " (" + then.reason() + ")")
+                    .map(then -> "the next start has to run " + name + " (" + then.reason().text() + ")")
                     .orElse("the jar of " + name + " is not kept; first run: update " + name + " --keep")));
         }
         return Optional.empty();
     }
 
-    private DeployOutcome set(String bundle, RunState wanted, Lifetime lifetime) {
+    private DeployOutcome set(String bundle, RunState wanted, Origin origin) {
         Optional<Plan.Entry> known = state.plan().find(bundle);
-        Optional<DeployOutcome> refusal = chooseState(bundle, wanted, lifetime);
+        Optional<DeployOutcome> refusal = chooseState(bundle, wanted, origin);
         if (refusal.isPresent()) {
             return refusal.get();
         }
         Plan.Entry entry = known.orElseThrow();
         if (wanted == RunState.ABSENT) {
-            state.temporary = state.temporary.without(Kind.UPDATE, bundle);
+            state.temporary = state.temporary.without(choice -> choice.kind() == Kind.UPDATE && choice.subject().equals(bundle));
         } else if (state.plan().state(bundle) != wanted) {
             // A bundle that runs until the restart needs this one.
-            choose(Choices.state(entry, wanted), Lifetime.UNTIL_RESTART);
+            choose(Choices.state(entry, wanted), Origin.TEMPORARY);
         }
         DeployOutcome outcome = carryOut(bundle, entry.jar().text() + (wanted == RunState.RUNNING ? " runs" : " is stopped"));
         if (outcome instanceof DeployOutcome.RolledBack back && state.plan().state(bundle) == wanted
@@ -210,27 +210,27 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
 
     @Override
     public DeployOutcome update(String bundle, Path jar) {
-        return update(bundle, jar, Lifetime.UNTIL_RESTART);
+        return update(bundle, jar, Origin.TEMPORARY);
     }
 
     @Override
-    public DeployOutcome update(String bundle, Path file, Lifetime lifetime) {
+    public DeployOutcome update(String bundle, Path file, Origin origin) {
         return change(file, () -> {
-            BundleJar jar = (lifetime == Lifetime.KEPT ? state.inventory.readToKeep(file.toRealPath()) : jars.take(file.toRealPath()))
+            BundleJar jar = (origin.isKept() ? state.inventory.readToKeep(file.toRealPath()) : jars.take(file.toRealPath()))
                     .from(JarSource.TEMPORARY, file);
             Optional<String> mismatch = supervisor.framework.mismatch(bundle, jar);
             if (mismatch.isPresent()) {
                 return new DeployOutcome.Refused(file + " " + mismatch.get());
             }
             Optional<BundleJar> same = supervisor.contents.current(jar.symbolicName()).filter(now -> now.copy().equals(jar.copy()));
-            if (same.isPresent() && lifetime == Lifetime.UNTIL_RESTART) {
+            if (same.isPresent() && !origin.isKept()) {
                 return supervisor.updater.stuck(jar.symbolicName()).orElseGet(() -> supervisor.updater.replace(same.get())).outcome();
             }
             // This starts a bundle that was not installed. A kept update selects only the version.
-            state.plan().find(jar.symbolicName()).filter(entry -> entry.state() == RunState.ABSENT && lifetime == Lifetime.UNTIL_RESTART)
+            state.plan().find(jar.symbolicName()).filter(entry -> entry.state() == RunState.ABSENT && !origin.isKept())
                     .ifPresent(entry -> choose(Choices.state(entry,
-                            entry.jar().manifest().header(BundleManifest.STARTS_WITH).isEmpty() ? RunState.RUNNING : RunState.STOPPED), lifetime));
-            return useJar(jar, lifetime);
+                            entry.jar().manifest().header(BundleManifest.STARTS_WITH).isEmpty() ? RunState.RUNNING : RunState.STOPPED), origin));
+            return useJar(jar, origin);
         });
     }
 
@@ -243,86 +243,129 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
     public DeployOutcome install(Path file) {
         return change(file, () -> {
             BundleJar jar = jars.take(file.toRealPath()).from(JarSource.TEMPORARY, file);
-            choose(new Choice(Kind.STATE, jar.symbolicName(), RunState.STOPPED.name(), Map.of()), Lifetime.UNTIL_RESTART);
-            return supervisor.framework.find(jar.symbolicName()).isEmpty() ? useJar(jar, Lifetime.UNTIL_RESTART)
+            choose(new Choice(Kind.STATE, jar.symbolicName(), RunState.STOPPED.name(), Map.of(Fact.NAME, jar.name().text())), Origin.TEMPORARY);
+            return supervisor.framework.find(jar.symbolicName()).isEmpty() ? useJar(jar, Origin.TEMPORARY)
                     : new DeployOutcome.Refused(jar.name().text() + " is already installed; update replaces it");
         });
     }
 
-    private DeployOutcome useJar(BundleJar jar, Lifetime lifetime) throws IOException {
+    private DeployOutcome useJar(BundleJar jar, Origin origin) throws IOException {
         String name = jar.symbolicName();
         Optional<BundleJar> shipped = state.installation.find(name);
-        if (state.installation.isKernelOrLibrary(name)) {
-            return lifetime == Lifetime.UNTIL_RESTART && supervisor.framework.find(name).isEmpty() && shipped.orElseThrow().version().equals(jar.version())
-                    ? carryOut(name, jar.text() + " runs")
-                    : new DeployOutcome.Refused(jar.text() + " " + FrameworkBundles.pinOfKernel(shipped.orElseThrow().file()));
+        if (state.installation.isKernelOrLibrary(name) && !origin.isKept() && supervisor.framework.find(name).isEmpty()
+                && shipped.orElseThrow().version().equals(jar.version())) {
+            return carryOut(name, jar.text() + " runs");
         }
-        Optional<String> misfit = state.installation.misfit(jar.manifest());
-        if (misfit.isPresent()) {
-            return new DeployOutcome.Refused(jar.text() + " " + misfit.get());
-        }
+        supervisor.refusalOfJar(jar).ifPresent(reason -> FlagChanger.require(false, reason));
         state.inventory.add(jar);
         state.failed.forget(jar.digest()::equals);
-        choose(lifetime == Lifetime.KEPT ? Choices.keptUpdate(jar, shipped, Files.getOwner(jar.file()).getName())
-                : Choices.temporaryUpdate(jar, state.inputs()), lifetime);
+        choose(origin.isKept() ? Choices.keptUpdate(jar, shipped, Files.getOwner(jar.file()).getName())
+                : Choices.temporaryUpdate(jar, state.inputs()), origin);
+        requireOwnChoicesCount(state.plan().choices(), choice -> choice.value().equals(jar.digest()) && origin.isKept());
         return carryOut(name, jar.text() + " is in place");
     }
 
-    @Override
-    public DeployOutcome keepSetting(String flag, String value) {
-        return change("--" + flag, () -> put(Map.of(flag, value), Lifetime.KEPT));
-    }
-
-    private Choice setting(String flag, String value) {
-        return new Choice(Kind.SETTING, flag, value, Map.of(Fact.NAME, flag, Fact.BASE, state.flags.chosen().base(flag)));
+    private static void requireOwnChoicesCount(List<RankedChoice> ranked, Predicate<Choice> isNew) {
+        ranked.stream().filter(one -> one.isConflict() && !one.choice().scope().isRolledOut() && isNew.test(one.choice()))
+                .forEach(one -> FlagChanger.require(false, one.standing() == Standing.UNUSABLE ? one.cause() : "nothing was changed, because " + one.note()));
     }
 
     @Override
-    public SettingsEffect checkSettings(Map<String, String> values) {
-        AtomicReference<SettingsEffect> effect = new AtomicReference<>();
-        DeployOutcome outcome = change("the flags", () -> {
-            effect.set(changer.check(values));
+    public DeployOutcome keepSetting(String flag, String value, String author) {
+        return change("--" + flag, () -> put(Map.of(flag, value), new Origin(Scope.KEPT, author)));
+    }
+
+    /** Runs a query on the deploy thread. */
+    private ChoiceEffect query(Callable<ChoiceEffect> question) {
+        AtomicReference<ChoiceEffect> effect = new AtomicReference<>();
+        DeployOutcome outcome = change("the change", () -> {
+            effect.set(question.call());
             return NO_CHANGE;
         });
         return Optional.ofNullable(effect.get()).orElseThrow(() -> BadFlagException.refused(outcome.text()));
     }
 
     @Override
-    public DeployOutcome set(Map<String, String> values, Lifetime lifetime) {
-        // A member has to be able to return to its former values, and to adopt those of its cluster, also while a protection is stopped.
-        return change("the flags", () -> put(changer.check(values).values(), lifetime));
-    }
-
-    private DeployOutcome put(Map<String, String> asked, Lifetime lifetime) {
-        Map<String, String> values = new TreeMap<>(asked);
-        if (values.containsKey(MODE) || values.containsKey(RETENTION) && state.temporary.find(Kind.SETTING, MODE).isPresent()) {
-            List.of(MODE, RETENTION).forEach(flag -> values.putIfAbsent(flag, state.flags.config().text(flag)));
-        }
-        Choices chosen = lifetime == Lifetime.KEPT ? state.stored : state.temporary;
-        for (String flag : values.keySet()) {
-            chosen = chosen.with(setting(flag, values.get(flag)));
-        }
-        if (lifetime == Lifetime.UNTIL_RESTART) {
-            return changer.change(state.stored, chosen, values.keySet());
-        }
-        ChosenFlags.Result next = state.flags.chosen().with(chosen);
-        Optional<String> unused = values.keySet().stream().filter(flag -> !next.used().containsKey(flag)).findFirst();
-        return unused.isPresent() ? new DeployOutcome.Refused(next.conflicts().get(unused.get()))
-                : changer.change(chosen, state.temporary.withoutSettings(values.keySet()), values.keySet());
+    public ChoiceEffect checkSettings(Map<String, String> asked) {
+        return query(() -> {
+            Map<String, String> values = changer.normalized(asked);
+            return changer.effect(state.preview(withSettings(values, Origin.TEMPORARY)), values);
+        });
     }
 
     @Override
-    public DeployOutcome revert(Set<String> names) {
+    public DeployOutcome set(Map<String, String> values, Origin origin) {
+        return change("the flags", () -> put(changer.normalized(values), origin));
+    }
+
+    private DeployOutcome put(Map<String, String> values, Origin origin) {
+        MemberChoices next = withSettings(values, origin);
+        changer.effect(state.preview(next), values);
+        return changer.change(next, values.keySet());
+    }
+
+    /** @throws BadFlagException one of the values would not count */
+    private MemberChoices withSettings(Map<String, String> asked, Origin origin) {
+        Map<String, String> values = new TreeMap<>(asked);
+        NodeConfig now = state.flags.inForce();
+        // A retention without a mode has the configured one.
+        if (values.containsKey(MODE) || values.containsKey(RETENTION) && state.choices().inForce().find(Kind.SETTING, MODE).isPresent()) {
+            List.of(MODE, RETENTION).forEach(flag -> values.putIfAbsent(flag, now.text(flag)));
+        }
+        List<Choice> made = values.keySet().stream().map(flag -> changer.choice(flag, values.get(flag)).by(origin.scope(), origin.author())).toList();
+        MemberChoices next = state.choices();
+        for (Choice choice : made) {
+            next = next.choosing(choice);
+        }
+        requireOwnChoicesCount(state.flags.chosen().with(origin.isKept() ? next.stored() : next.inForce()).choices(), made::contains);
+        return next;
+    }
+
+    @Override
+    public ChoiceEffect check(List<RolledOutChoice> change) {
+        return query(() -> new RolledOutChanges(changer, change, Stage.TRIAL).effect());
+    }
+
+    @Override
+    public DeployOutcome tryOut(List<RolledOutChoice> change) {
+        return change("the choice", () -> rollOut(new RolledOutChanges(changer, change, Stage.TRIAL)));
+    }
+
+    @Override
+    public DeployOutcome adopt(List<RolledOutChoice> change) {
+        return change("the choice", () -> rollOut(new RolledOutChanges(changer, change, Stage.ADOPTION)));
+    }
+
+    private DeployOutcome rollOut(RolledOutChanges change) {
+        change.edited.stream().filter(choice -> choice.kind() == Kind.UPDATE && !choice.isRemoval()).forEach(jar -> state.failed.forget(jar.value()::equals));
+        change.effect();
+        return moveTo(change.result(), change.edited);
+    }
+
+    /** Puts choices in force that differ from the present ones in the subjects of the edited ones. */
+    private DeployOutcome moveTo(MemberChoices next, List<Choice> edited) {
+        Set<String> flags = edited.stream().filter(choice -> choice.kind() == Kind.SETTING).map(Choice::subject).collect(Collectors.toSet());
+        if (!flags.isEmpty()) {
+            return changer.change(next, flags);
+        }
+        state.choose(next);
+        return edited.stream().map(Choice::subject).distinct().map(bundle -> carryOut(bundle, bundle + " is as chosen"))
+                .reduce((first, later) -> first.isDone() ? later : first).orElse(NO_CHANGE);
+    }
+
+    @Override
+    public DeployOutcome endTrial(Set<Subject> subjects) {
         // Two changes, so that a failure of one does not bring the choices of the other back.
-        DeployOutcome ofBundles = change("the choices", () -> {
-            List<String> bundles = state.temporary.all().stream().filter(choice -> choice.kind() != Kind.SETTING).map(Choice::subject).filter(names::contains)
-                    .distinct().toList();
-            state.temporary = state.temporary.without(choice -> bundles.contains(choice.subject()));
-            return bundles.stream().map(bundle -> carryOut(bundle, bundle + " is as before")).reduce((first, next) -> first.isDone() ? next : first)
-                    .orElse(new DeployOutcome.Done("the temporary choices have ended", Duration.ZERO));
-        });
-        DeployOutcome ofFlags = change("the flags", () -> changer.change(state.stored, state.temporary.withoutSettings(names), Set.of()));
+        DeployOutcome ofBundles = endTrial(choice -> choice.kind() != Kind.SETTING && subjects.contains(choice.shownSubject().orElseThrow()));
+        DeployOutcome ofFlags = endTrial(choice -> choice.kind() == Kind.SETTING && subjects.contains(choice.shownSubject().orElseThrow()));
         return ofFlags.isDone() ? ofBundles : ofFlags;
+    }
+
+    private DeployOutcome endTrial(Predicate<Choice> isMeant) {
+        return change("the choices", () -> {
+            List<Choice> ended = state.temporary.all().stream().filter(choice -> choice.scope().isRolledOut() && isMeant.test(choice)).toList();
+            return moveTo(new MemberChoices(state.stored, state.temporary.without(ended::contains)), ended);
+        });
     }
 
     @Override
@@ -331,27 +374,25 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
     }
 
     @Override
-    public DeployOutcome reset(KeptChoice choice) {
-        return reset(choice.name(), choice.choice()::equals);
+    public DeployOutcome reset(Subject subject) {
+        return reset(subject.name(), choice -> choice.shownSubject().orElseThrow().kind() == subject.kind());
     }
 
-    /** @param isMeant gets the text of a bundle's choice */
-    private DeployOutcome reset(String name, Predicate<String> isMeant) {
+    private DeployOutcome reset(String name, Predicate<Choice> isMeant) {
         return change(name, () -> {
-            Choices rest = state.stored.reset(name);
-            List<Choice> removed = state.stored.all().stream().filter(choice -> !rest.all().contains(choice))
-                    .filter(choice -> choice.kind() == Kind.SETTING || isMeant.test(choice.shown("").orElseThrow().choice())).toList();
-            if (state.stored.find(Kind.SETTING, name).isPresent()) {
-                Set<String> flags = Set.copyOf(removed.stream().map(Choice::subject).toList());
-                DeployOutcome outcome = changer.change(rest, state.temporary.withoutSettings(flags), flags);
+            List<Choice> named = state.choices().matching(choice -> choice.isCalled(name) && isMeant.test(choice));
+            List<Choice> own = named.stream().filter(choice -> !choice.scope().isRolledOut()).toList();
+            if (own.isEmpty()) {
+                return new DeployOutcome.Refused(named.stream().findFirst().map(choice -> "a rollout has chosen " + name + ", so only '"
+                        + RankedChoice.resetCommand(choice) + "' removes that choice").orElse("no choice is kept for " + name));
+            }
+            MemberChoices rest = state.choices().without(own::contains);
+            if (own.stream().anyMatch(choice -> choice.kind() == Kind.SETTING)) {
+                DeployOutcome outcome = moveTo(rest, own);
                 return outcome.isDone() ? new DeployOutcome.Done(name + " is reset", Duration.ZERO) : outcome;
             }
-            state.stored = state.stored.without(removed::contains);
-            // A refresh, or a stop and a start, has repeated the kept state as a temporary one.
-            state.temporary = state.temporary.without(choice -> choice.kind() == Kind.STATE
-                    && removed.stream().anyMatch(kept -> kept.subject().equals(choice.subject()) && kept.value().equals(choice.value())));
-            return removed.stream().findFirst()
-                    .map(choice -> carryOutReset(choice.subject(), name)).orElseGet(() -> new DeployOutcome.Refused("no choice is kept for " + name));
+            state.choose(rest);
+            return carryOutReset(own.getFirst().subject(), name);
         });
     }
 
@@ -380,8 +421,8 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
     }
 
     @Override
-    public List<KeptChoice> kept() {
-        return supervisor.report().kept();
+    public List<ChoiceStatus> choices() {
+        return supervisor.report().choices();
     }
 
     @Override

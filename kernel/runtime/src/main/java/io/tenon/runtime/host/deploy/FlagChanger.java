@@ -11,14 +11,17 @@ import io.tenon.api.config.FlagTable;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.RetentionWait;
 import io.tenon.api.config.Secrets;
-import io.tenon.api.deploy.BundleChoices.SettingsEffect;
+import io.tenon.api.deploy.ChoiceEffect;
+import io.tenon.api.deploy.ChoiceEffect.Step;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.PlannedBundle.Importance;
 import io.tenon.api.deploy.PlannedBundle.RunState;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.runtime.plan.BundleJar;
 import io.tenon.runtime.plan.Choices;
-import io.tenon.runtime.plan.ChosenFlags;
+import io.tenon.runtime.plan.Choices.Choice;
+import io.tenon.runtime.plan.MemberChoices;
 import io.tenon.runtime.plan.Plan;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,8 +45,12 @@ import org.slf4j.LoggerFactory;
 record FlagChanger(Supervisor supervisor, PlanState state, LiveFlagRegistry live, NodeHealth health) {
     private static final Logger LOG = LoggerFactory.getLogger(FlagChanger.class);
 
-    /** @throws BadFlagException a flag cannot change, or a value is invalid */
-    SettingsEffect check(Map<String, String> asked) {
+    /**
+     * The values in the notation of the configuration.
+     *
+     * @throws BadFlagException a flag cannot change, or a value is malformed
+     */
+    Map<String, String> normalized(Map<String, String> asked) {
         NodeConfig now = state.flags.config();
         Map<String, String> values = new TreeMap<>();
         asked.forEach((flag, value) -> {
@@ -53,38 +60,61 @@ record FlagChanger(Supervisor supervisor, PlanState state, LiveFlagRegistry live
         });
         require(values.containsKey(RETENTION) || now.text(RETENTION).equals("0") || values.getOrDefault(MODE, now.text(MODE)).equals(now.text(MODE)),
                 "--" + MODE + " changes the unit of --" + RETENTION + ", so set both together");
-        NodeConfig next = ChosenFlags.parse(now.flags(), values);
+        return values;
+    }
+
+    /** The choice of a normalized value: that for its bundle, if the flag is a switch. */
+    Choice choice(String flag, String value) {
+        return DeclaredFlags.switchedBy(flag).flatMap(state.plan()::named)
+                .map(bundle -> Choices.state(bundle, Boolean.parseBoolean(value) ? RunState.RUNNING : RunState.STOPPED))
+                .orElseGet(() -> state.flags.chosen().choice(flag, value));
+    }
+
+    /**
+     * Validates the flags and the plan of other choices, and tells how they differ from the present ones.
+     *
+     * @param values the settings that the operator has asked for
+     * @throws BadFlagException the member cannot have these flags
+     */
+    ChoiceEffect effect(PlanState.Preview preview, Map<String, String> values) {
+        NodeConfig now = state.flags.inForce();
+        NodeConfig next = preview.flags().config();
         require(RequestMemory.ofHeap(next.limits()).limitBytes() <= state.flags.requestMemoryBytes,
                 "--max-request-bytes needs more memory for requests than this start has reserved; raise TENON_HEAP or the flag itself, and restart");
-        Plan plan = Plan.of(state.inputs(), Plan.Request.of(next, state.flags.given()));
-        plan.errors().stream().filter(error -> !state.plan().errors().contains(error)).forEach(error -> require(false, error));
+        Plan was = state.plan();
+        preview.plan().errors().stream().filter(error -> !was.errors().contains(error)).forEach(error -> require(false, error));
         Set<String> changed = differences(now.flags(), next.flags());
         changed.forEach(flag -> FlagTable.liveRefusal(flag, next).ifPresent(refusal -> require(false, refusal)));
-        List<String> restarts = new ArrayList<>();
+        List<Step> steps = new ArrayList<>(ChangeSteps.ofFlags(changed, now, next));
+        steps.addAll(ChangeSteps.ofBundles(was, preview.plan()));
         List<String> notes = new ArrayList<>();
-        Map<String, String> unprotected = new TreeMap<>();
-        for (Plan.Entry entry : plan.bundles().values()) {
+        List<String> refusals = new ArrayList<>();
+        for (Plan.Entry entry : preview.plan().bundles().values()) {
             String name = entry.jar().name().text();
             boolean runs = entry.state() == RunState.RUNNING;
-            boolean ran = state.plan().state(entry.jar().symbolicName()) == RunState.RUNNING;
-            if (changed.stream().anyMatch(flag -> DeclaredFlags.reads(name, flag)) || runs && !ran) {
+            boolean ran = was.state(entry.jar().symbolicName()) == RunState.RUNNING;
+            // The flags of a new jar are checked when it starts.
+            boolean isLoaded = was.find(entry.jar().symbolicName()).filter(old -> old.jar().digest().equals(entry.jar().digest())).isPresent();
+            if (isLoaded && !changed.isEmpty() && (changed.stream().anyMatch(flag -> DeclaredFlags.reads(name, flag)) || runs && !ran)) {
                 declaration(entry).ifPresent(declared -> supervisor.updater.checkFlags(entry.jar(), declared, next));
             }
-            if (runs != ran || needsRestart(entry, changed)) {
-                restarts.add(name);
+            if (needsRestart(entry, changed)) {
+                steps.add(new Step(ChoiceEffect.Action.RESTART, name, "restarts " + name));
             }
             for (String flag : values.keySet().stream().filter(one -> !runs && !ran && DeclaredFlags.owner(one).equals(Optional.of(name))).toList()) {
                 // The flags ask for the protection, or it needs no flag. So a value that turns it off is accepted.
                 declaration(entry).filter(declared -> declared.startedBy(next).isPresent() || entry.jar().guards() && !declared.isOnDemand())
-                        .filter(_ -> changed.contains(flag) && entry.importance() == Importance.PROTECTION).ifPresent(_ -> unprotected.put(name,
-                                "--" + flag + " belongs to the bundle " + name + ", which is stopped; 'start " + name + "' starts it"));
-                notes.add("--" + flag + " has no effect while the bundle " + name + " does not run (" + entry.reason() + ")");
+                        .filter(_ -> changed.contains(flag) && entry.importance() == Importance.PROTECTION)
+                        .ifPresent(_ -> refusals.add("--" + flag + " belongs to the bundle " + name + ", which is stopped; 'start " + name + "' starts it"));
+                if (DeclaredFlags.switchedBy(flag).isEmpty()) {
+                    notes.add("--" + flag + " has no effect while the bundle " + name + " does not run (" + entry.reason().text() + ")");
+                }
             }
         }
         values.keySet().stream().filter(flag -> DeclaredFlags.isListed(Setting.LEADER_ONLY, flag) && health.isFollower())
                 .forEach(flag -> notes.add("only the leader uses --" + flag + ", and this member is a follower, so all members need it"));
         notes.addAll(RetentionWait.notes(now, next));
-        return new SettingsEffect(values, restarts, notes, unprotected);
+        return new ChoiceEffect(values, steps, notes, refusals, Map.of());
     }
 
     static void require(boolean condition, String otherwise) {
@@ -111,17 +141,18 @@ record FlagChanger(Supervisor supervisor, PlanState state, LiveFlagRegistry live
     }
 
     /**
-     * Puts these choices in force, and saves the kept ones. They differ from the present ones only in settings.
+     * Puts these choices in force, and saves the kept ones. They differ from the present ones only in settings and switches.
      *
      * @param named get their value even if it stays the same, because the command {@code log} also changes the level
      */
-    DeployOutcome change(Choices stored, Choices temporary, Set<String> named) {
+    DeployOutcome change(MemberChoices choices, Set<String> named) {
+        Choices stored = choices.stored();
         long begunNanos = System.nanoTime();
         Plan was = state.plan();
         NodeConfig former = state.flags.inForce();
         Map<String, String> before = former.flags();
         boolean changesKept = !stored.equals(state.stored);
-        Runnable goBack = state.choose(stored, temporary);
+        Runnable goBack = state.choose(choices);
         Plan plan = state.plan();
         NodeConfig next = state.flags.inForce();
         Set<String> changed = differences(before, next.flags());
@@ -143,12 +174,12 @@ record FlagChanger(Supervisor supervisor, PlanState state, LiveFlagRegistry live
             }
             // The bundles that no flag asks for any more stop only when nothing can fail, so that the way back leaves no gap in a protection.
             was.bundles().values().stream().filter(entry -> entry.state() == RunState.RUNNING && plan.state(entry.jar().symbolicName()) != RunState.RUNNING)
-                    .forEach(entry -> state.choose(stored, state.temporary.with(Choices.state(entry, RunState.RUNNING))));
+                    .forEach(entry -> state.choose(state.choices().choosing(Choices.state(entry, RunState.RUNNING).by(Scope.UNTIL_RESTART, ""))));
             for (String name : starting) {
                 supervisor.executor.carryOut(name).or(() -> state.failed.outcome(plan.digest(name))).ifPresent(start -> require(start.isDone(), start.text()));
             }
             state.inventory.save(stored);
-            state.choose(stored, temporary);
+            state.choose(choices);
         } catch (IOException | RuntimeException failure) {
             String reason = Secrets.message(failure instanceof BadFlagException ? failure.getMessage() : failure.toString(), next);
             goBack.run();

@@ -9,6 +9,8 @@ import io.tenon.api.request.RequestMemory;
 import io.tenon.runtime.plan.ChoiceStore;
 import io.tenon.runtime.plan.Choices;
 import io.tenon.runtime.plan.ChosenFlags;
+import io.tenon.runtime.plan.MemberChoices;
+import io.tenon.runtime.plan.RankedChoice;
 import java.io.IOException;
 import java.util.AbstractMap;
 import java.util.HashMap;
@@ -41,6 +43,7 @@ public final class NodeFlags {
     private State state;
     private Choices stored;
     private Choices temporary = Choices.NONE;
+    private ChosenFlags.Result now;
     /** The flags of the next start. */
     private volatile ChosenFlags.Result lasting;
     private volatile NodeConfig inForce;
@@ -81,6 +84,11 @@ public final class NodeFlags {
     /** The values of this moment, which stay as they are. */
     NodeConfig inForce() {
         return inForce;
+    }
+
+    /** The choices of settings at this moment. */
+    List<RankedChoice> choices() {
+        return now.choices();
     }
 
     ChosenFlags.Result lasting() {
@@ -174,9 +182,8 @@ public final class NodeFlags {
 
     private void resolve() {
         lasting = chosen().with(stored);
-        Map<String, String> values = new LinkedHashMap<>();
-        temporary.of(Choices.Kind.SETTING).forEach(choice -> values.put(choice.subject(), choice.value()));
-        inForce = values.isEmpty() ? lasting.config() : ChosenFlags.overlay(lasting.config().flags(), values, new HashMap<>());
+        now = temporary.of(Choices.Kind.SETTING).isEmpty() ? lasting : chosen().with(new MemberChoices(stored, temporary).inForce());
+        inForce = now.config();
     }
 
     ChosenFlags chosen() {

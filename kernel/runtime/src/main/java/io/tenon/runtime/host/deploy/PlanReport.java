@@ -1,6 +1,6 @@
 package io.tenon.runtime.host.deploy;
 
-import io.tenon.api.deploy.BundleChoices;
+import io.tenon.api.deploy.ChoiceStatus;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.DeployedFile;
 import io.tenon.api.deploy.DeployedFile.State;
@@ -8,8 +8,11 @@ import io.tenon.api.deploy.PlannedBundle;
 import io.tenon.api.deploy.PlannedBundle.Decision;
 import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.api.deploy.PlannedBundle.RunState;
+import io.tenon.api.status.Problem;
 import io.tenon.runtime.plan.BundleJar;
 import io.tenon.runtime.plan.Plan;
+import io.tenon.runtime.plan.RankedChoice;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The plan and its results as operators read them. Immutable: the deploy thread makes one after each change, and any thread reads it. */
-record PlanReport(List<PlannedBundle> bundles, List<DeployedFile> files, List<String> warnings, List<BundleChoices.KeptChoice> kept) {
+record PlanReport(List<PlannedBundle> bundles, List<DeployedFile> files, List<Problem> problems, List<ChoiceStatus> choices) {
     static final PlanReport EMPTY = new PlanReport(List.of(), List.of(), List.of(), List.of());
     private static final Logger LOG = LoggerFactory.getLogger(PlanReport.class);
 
@@ -28,21 +31,31 @@ record PlanReport(List<PlannedBundle> bundles, List<DeployedFile> files, List<St
     static PlanReport of(PlanState state, PlanExecutor executor, Optional<String> unsaved) {
         Plan now = state.plan();
         Plan next = state.nextPlan();
-        Map<String, String> notes = new TreeMap<>(now.warnings());
-        notes.putAll(next.warnings());
-        notes.putAll(state.flags.lasting().conflicts());
-        List<String> warnings = Stream.of(notes.values().stream(), executor.blocked().values().stream(), unsaved.stream(),
-                state.inventory.problem().stream().map(problem -> "deploy folder is not used, running bundles stay: " + problem),
-                next.errors().stream().map(error -> "the next start will fail: " + error)).flatMap(lines -> lines).toList();
+        Map<String, String> conflicts = new TreeMap<>(now.warnings());
+        conflicts.putAll(next.warnings());
+        state.flags.choices().stream().filter(RankedChoice::isConflict)
+                .forEach(setting -> conflicts.merge("--" + setting.choice().subject(), setting.note(), (first, second) -> first + "; " + second));
+        executor.blocked().forEach((bundle, reason) -> conflicts.put("change of " + bundle, reason));
+        state.inventory.problem().ifPresent(problem -> conflicts.put("deploy", "deploy folder is not used, running bundles stay: " + problem));
+        next.errors().forEach(error -> conflicts.merge("next start", "the next start will fail: " + error, (first, _) -> first + "; " + error));
+        List<Problem> problems = new ArrayList<>();
+        conflicts.forEach((subject, text) -> problems.add(new Problem(Problem.Kind.CONFIGURATION, subject, text)));
+        unsaved.ifPresent(text -> problems.add(new Problem(Problem.Kind.DISK, "choices", text)));
+        now.bundles().values().stream().filter(entry -> entry.reason().ground() == Plan.Ground.SUSPENDED_PROTECTION).map(entry -> entry.jar().name().text())
+                .forEach(name -> problems.add(new Problem(Problem.Kind.PROTECTION, name, "the protection " + name + " does not run; 'start " + name + "' starts it")));
         return new PlanReport(now.bundles().values().stream().map(entry -> planned(entry, next)).toList(),
                 state.inventory.files().values().stream().map(file -> file.refusal().orElseGet(() -> fate(file.jar().orElseThrow(), next, state, executor)))
-                .toList(),
-                warnings, state.stored.all().stream().flatMap(choice -> choice.shown(notes.getOrDefault(choice.subject(), "")).stream()).toList());
+                .toList(), List.copyOf(problems), Stream.concat(now.choices().stream(), state.flags.choices().stream()).map(RankedChoice::status).toList());
+    }
+
+    List<String> warnings() {
+        return problems.stream().map(Problem::text).toList();
     }
 
     private static PlannedBundle planned(Plan.Entry entry, Plan next) {
-        return new PlannedBundle(entry.jar().name(), entry.jar().manifest().headers(), entry.importance(), decision(entry.jar(), entry.state(), entry.reason()),
-                next.find(entry.jar().symbolicName()).map(then -> decision(then.jar(), then.state(), then.reason()))
+        return new PlannedBundle(entry.jar().name(), entry.jar().manifest().headers(), entry.importance(),
+                decision(entry.jar(), entry.state(), entry.reason().text()),
+                next.find(entry.jar().symbolicName()).map(then -> decision(then.jar(), then.state(), then.reason().text()))
                         .orElseGet(() -> decision(entry.jar(), RunState.ABSENT, "its jar is not kept")));
     }
 
@@ -79,7 +92,7 @@ record PlanReport(List<PlannedBundle> bundles, List<DeployedFile> files, List<St
         String text = last.map(ChangeResult::text).orElse(jar.text() + (isPlannedToRun ? " runs" : " is installed"));
         return new DeployedFile(file, State.DEPLOYED, !isOnlyLoaded ? text : isPlannedToRun
                 ? jar.text() + " is in place and starts with the node"
-                : text + (used.reason().startsWith("runs") ? ", and " : ", and stopped: ") + used.reason());
+                : text + (used.reason().ground() == Plan.Ground.AWAITS_FLAG ? ", and " : ", and stopped: ") + used.reason().text());
     }
 
     /** Logs what is new, once. */
@@ -91,9 +104,10 @@ record PlanReport(List<PlannedBundle> bundles, List<DeployedFile> files, List<St
                 LOG.warn("deploy file={} state={} reason=\"{}\"", file.name(), file.state().name().toLowerCase(Locale.ROOT), OneLine.of(file.text()));
             }
         }
-        warnings.stream().filter(text -> !before.warnings.contains(text))
+        problems.stream().filter(problem -> !before.problems.contains(problem)).map(Problem::text)
                 .forEach(text -> LOG.warn("the choice of bundles and settings needs attention reason=\"{}\"", OneLine.of(text)));
-        kept.stream().filter(choice -> !before.kept.contains(choice))
-                .forEach(choice -> LOG.info("kept choice name={} choice=\"{}\"", choice.name(), OneLine.of(choice.choice())));
+        choices.stream().filter(choice -> choice.scope() != ChoiceStatus.Scope.UNTIL_RESTART && !before.choices.contains(choice))
+                .forEach(choice -> LOG.info("kept choice name={} choice=\"{}\" scope=\"{}\" note=\"{}\"", choice.subject().name(), OneLine.of(choice.command()),
+                        choice.scope().text(), OneLine.of(choice.note())));
     }
 }

@@ -3,14 +3,18 @@ package io.tenon.runtime.host.deploy;
 import io.tenon.api.deploy.FailedJarsFile;
 import io.tenon.runtime.plan.BundleJar;
 import io.tenon.runtime.plan.Choices;
+import io.tenon.runtime.plan.ChosenFlags;
 import io.tenon.runtime.plan.Installation;
 import io.tenon.runtime.plan.Inventory;
+import io.tenon.runtime.plan.MemberChoices;
 import io.tenon.runtime.plan.Plan;
+import io.tenon.runtime.plan.RankedChoice;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The inputs of the plan in a running node. The supervisor changes them, and then has the resulting plan carried out. Owned by the deploy thread. */
 final class PlanState {
@@ -40,14 +44,35 @@ final class PlanState {
         stored = inventory.saved();
     }
 
+    MemberChoices choices() {
+        return new MemberChoices(stored, temporary);
+    }
+
     /** Replaces the choices, and with them the flags in force. Returns the action that restores the present ones. */
-    Runnable choose(Choices kept, Choices untilRestart) {
-        Choices keptBefore = stored;
-        Choices before = temporary;
-        stored = kept;
-        temporary = untilRestart;
+    Runnable choose(MemberChoices next) {
+        MemberChoices before = choices();
+        stored = next.stored();
+        temporary = next.temporary();
         flags.use(stored, temporary);
-        return () -> choose(keptBefore, before);
+        return () -> choose(before);
+    }
+
+    /** The flags and the plan that some choices give. */
+    record Preview(ChosenFlags.Result flags, Plan plan) {
+        /** Empty if a later choice has replaced this one. */
+        Optional<RankedChoice> standingOf(Choices.Choice choice) {
+            return Stream.concat(flags.choices().stream(), plan.choices().stream()).filter(ranked -> ranked.choice().equals(choice)).findFirst();
+        }
+    }
+
+    /** Puts nothing in force. */
+    Preview preview(MemberChoices next) {
+        ChosenFlags.Result values = flags.chosen().with(next.inForce());
+        Map<String, String> unusable = failed.reasons(_ -> true);
+        // A command tries its jar again.
+        next.temporary().of(Choices.Kind.UPDATE).stream().filter(update -> !temporary.all().contains(update)).forEach(update -> unusable.remove(update.value()));
+        Plan.Inputs inputs = inventory.inputs(installation, new Inventory.Situation(next.stored(), next.temporary(), unusable, engines));
+        return new Preview(values, Plan.of(inputs, Plan.Request.of(values.config(), flags.given())));
     }
 
     Plan plan() {
@@ -99,7 +124,7 @@ final class PlanState {
     /** Removes the records that no longer have a subject. */
     void prune(Plan plan) {
         stored = stored.pruned(inputs(), plan);
-        temporary = temporary.inEffect(plan);
+        temporary = choices().inEffect(plan).temporary();
         List<String> known = addedJars().stream().map(BundleJar::digest).toList();
         failed.forget(digest -> !known.contains(digest) && inventory.problem().isEmpty());
     }

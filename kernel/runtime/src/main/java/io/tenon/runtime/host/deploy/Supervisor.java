@@ -2,6 +2,7 @@ package io.tenon.runtime.host.deploy;
 
 import io.tenon.api.config.SmallTextFile;
 import io.tenon.api.deploy.BundleChoices;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.PlannedBundle;
 import io.tenon.api.deploy.PlannedBundle.Importance;
@@ -158,7 +159,7 @@ public final class Supervisor implements NodeHealth.StartListener, AutoCloseable
         try {
             String name = SmallTextFile.read(startRequest()).strip();
             if (framework.find(name).filter(bundle -> bundle.getState() != Bundle.ACTIVE).isPresent()) {
-                state.temporary = state.temporary.with(new Choice(Kind.STATE, name, RunState.RUNNING.name(), Map.of()));
+                state.choose(state.choices().choosing(new Choice(Kind.STATE, name, RunState.RUNNING.name(), Map.of(), Scope.UNTIL_RESTART)));
                 executor.carryOut(name).ifPresent(outcome -> LOG.info("a file has requested the start of a bundle now=\"{}\"", outcome.text()));
             }
         } finally {
@@ -233,6 +234,13 @@ public final class Supervisor implements NodeHealth.StartListener, AutoCloseable
             Thread.currentThread().interrupt();
             return new DeployOutcome.Refused("interrupted; the change goes on");
         }
+    }
+
+    /** Why no choice can select this jar. */
+    Optional<String> refusalOfJar(BundleJar jar) {
+        return state.installation.find(jar.symbolicName()).filter(_ -> state.installation.isKernelOrLibrary(jar.symbolicName()))
+                .map(shipped -> FrameworkBundles.pinOfKernel(shipped.file())).or(() -> state.installation.misfit(jar.manifest()))
+                .map(reason -> jar.text() + " " + reason);
     }
 
     /** As {@link #run}, without waiting. */

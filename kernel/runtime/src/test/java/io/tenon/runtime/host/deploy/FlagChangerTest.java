@@ -1,7 +1,5 @@
 package io.tenon.runtime.host.deploy;
 
-import static io.tenon.api.deploy.BundleChoices.Lifetime.KEPT;
-import static io.tenon.api.deploy.BundleChoices.Lifetime.UNTIL_RESTART;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -13,9 +11,14 @@ import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.LiveFlag;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.RetentionWait;
-import io.tenon.api.deploy.BundleChoices;
+import io.tenon.api.deploy.BundleChoices.Origin;
+import io.tenon.api.deploy.ChoiceEffect;
+import io.tenon.api.deploy.ChoiceStatus.Kind;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
+import io.tenon.api.deploy.ChoiceStatus.Subject;
 import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.PlannedBundle.RunState;
+import io.tenon.api.deploy.RolledOutChoice;
 import io.tenon.runtime.plan.BundleManifest;
 import io.tenon.runtime.plan.ChoiceStore;
 import io.tenon.spi.node.FlagCheck;
@@ -24,6 +27,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -33,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,7 +50,9 @@ import org.osgi.framework.InvalidSyntaxException;
 /** Changes of flags, with bundles of a third party in a real framework. */
 class FlagChangerTest extends BundleUpdaterFixture {
     private static final String MAIL = "check = " + PickyCheck.class.getName() + "\n[mail-server]\nhelp = x\ndefault = a\n";
-    private static final String GUARD = "holds-start = true\n[guard-prefix]\nhelp = x\nstarts = true\n";
+    private static final String GUARD = "holds-start = true\n[guard-prefix]\nhelp = x\nstarts = true\nprotects = true\n";
+    private static final Origin KEPT = new Origin(Scope.KEPT, "alice");
+    private static final Origin UNTIL_RESTART = Origin.TEMPORARY;
     private static final String MODE = "auto-compaction-mode";
     private static final String RETENTION = "auto-compaction-retention";
 
@@ -158,16 +165,16 @@ class FlagChangerTest extends BundleUpdaterFixture {
     }
 
     @Test
-    void bundleRestartsOnceForATrialThatIsThenKept() throws IOException {
+    void bundleRestartsOnceForATrialThatIsThenAdopted() throws IOException {
         add("org.a", "1.0.0", MAIL);
-        assertEquals(List.of("org.a"), choices.checkSettings(Map.of("mail-server", "b")).restarts());
+        assertEquals(List.of("sets --mail-server from 'a' to 'b'", "restarts org.a"), steps(setting("mail-server", "b", Scope.CLUSTER)));
         assertEquals("a", config.text("mail-server"));
-        done(choices.set(Map.of("mail-server", "b"), UNTIL_RESTART));
-        assertEquals(List.of(), choices.kept());
-        done(choices.set(Map.of("mail-server", "b"), KEPT));
-        done(choices.revert(Set.of("mail-server")));
+        done(choices.tryOut(setting("mail-server", "b", Scope.CLUSTER)));
+        assertEquals(List.of(), lasting());
+        done(choices.adopt(setting("mail-server", "b", Scope.CLUSTER)));
+        done(choices.endTrial(Set.of(new Subject(Kind.SETTING, "mail-server"))));
         assertEquals(List.of("org.a b"), starts);
-        done(choices.reset("mail-server"));
+        done(choices.adopt(removal(Kind.SETTING, "mail-server")));
         assertEquals(List.of("org.a b", "org.a a"), starts);
     }
 
@@ -180,7 +187,7 @@ class FlagChangerTest extends BundleUpdaterFixture {
                 assertInstanceOf(DeployOutcome.RolledBack.class, outcome).text());
         assertEquals(List.of("org.a fails-org.b", "org.b fails-org.b", "org.b a", "org.a a"), starts);
         assertEquals(2L << 30, config.storage().quotaBytes());
-        assertEquals(List.of(), choices.kept());
+        assertEquals(List.of(), lasting());
     }
 
     @Test
@@ -239,14 +246,14 @@ class FlagChangerTest extends BundleUpdaterFixture {
         add("org.a", "1.0.0", GUARD);
         done(choices.set(Map.of("guard-prefix", "/a/"), UNTIL_RESTART));
         done(choices.stop("org.a", UNTIL_RESTART));
-        assertEquals(Map.of("org.a", "--guard-prefix belongs to the bundle org.a, which is stopped; 'start org.a' starts it"),
-                choices.checkSettings(Map.of("guard-prefix", "/b/")).unprotected());
+        assertEquals(List.of("--guard-prefix belongs to the bundle org.a, which is stopped; 'start org.a' starts it"),
+                choices.checkSettings(Map.of("guard-prefix", "/b/")).refusals());
         for (String harmless : List.of("/a/", "")) {
-            assertEquals(Map.of(), choices.checkSettings(Map.of("guard-prefix", harmless)).unprotected());
+            assertEquals(List.of(), choices.checkSettings(Map.of("guard-prefix", harmless)).refusals());
             assertEquals(1, choices.checkSettings(Map.of("guard-prefix", harmless)).notes().size());
         }
-        // As the way back of a rollout does, whose failure would end the member.
-        done(choices.set(Map.of("guard-prefix", "/b/"), KEPT));
+        // A member has to adopt the choices of its cluster nevertheless.
+        done(choices.adopt(setting("guard-prefix", "/b/", Scope.CLUSTER)));
     }
 
     @Test
@@ -293,7 +300,7 @@ class FlagChangerTest extends BundleUpdaterFixture {
         done(choices.set(Map.of("mail-server", "b"), UNTIL_RESTART));
         // As the shell does for a flag that its bundle has not declared.
         choices.liveFlags().set("mail-server", "c");
-        done(choices.keepSetting("mail-server", "c"));
+        done(choices.keepSetting("mail-server", "c", "alice"));
         assertEquals("c", config.text("mail-server"));
         assertEquals(List.of("a", "b", "c"), values);
         assertEquals(List.of(), starts);
@@ -305,8 +312,8 @@ class FlagChangerTest extends BundleUpdaterFixture {
         done(choices.set(Map.of("quota-backend-bytes", "9GiB"), UNTIL_RESTART));
         assertEquals(9L << 30, config.storage().quotaBytes());
         assertEquals(8L << 30, flagsOfAStart().config().storage().quotaBytes());
-        done(choices.revert(Set.of("quota-backend-bytes")));
-        assertEquals("8589934592", config.flags().get("quota-backend-bytes"));
+        done(choices.reset("quota-backend-bytes"));
+        assertEquals(2L << 30, config.storage().quotaBytes());
     }
 
     @Test
@@ -335,19 +342,131 @@ class FlagChangerTest extends BundleUpdaterFixture {
         assertTrue(choices.checkSettings(Map.of("mail-server", "b")).notes().getFirst().startsWith("only the leader uses --mail-server"));
     }
 
-    @Test
-    void revertEndsATemporaryStopAndUpdate() throws IOException {
-        add("org.a", "1.0.0", MAIL);
-        done(choices.revert(Set.of("org.a", "org.unknown")));
-        assertEquals(Optional.empty(), find("org.a"));
+    private static List<RolledOutChoice> setting(String flag, String value, Scope scope) {
+        return List.of(new RolledOutChoice(new Subject(Kind.SETTING, flag), scope, Optional.of(value), "bob in rollout " + value, List.of()));
+    }
+
+    private static List<RolledOutChoice> state(String bundle, RunState state) {
+        return List.of(new RolledOutChoice(new Subject(Kind.STATE, bundle), Scope.CLUSTER, Optional.of(state.name()), "bob", List.of()));
+    }
+
+    private static List<RolledOutChoice> removal(Kind kind, String name) {
+        return List.of(new RolledOutChoice(new Subject(kind, name), Scope.CLUSTER, Optional.empty(), "", List.of()));
+    }
+
+    private List<String> steps(List<RolledOutChoice> change) {
+        return choices.check(change).steps().stream().map(ChoiceEffect.Step::text).toList();
+    }
+
+    private List<String> lasting() throws IOException {
+        return ChoiceStore.in(temp).read().all().stream().map(choice -> choice.scope() + " " + choice.subject()).toList();
     }
 
     @Test
-    void checkOfAStateChangesNothing() throws IOException {
-        add("org.a", "1.0.0", MAIL);
-        List<BundleChoices.KeptChoice> before = choices.kept();
-        assertTrue(choices.checkState("org.a", RunState.RUNNING).text().contains("is not kept"));
-        assertFalse(choices.checkState("org.unknown", RunState.STOPPED).isDone());
-        assertEquals(before, choices.kept());
+    void localResetLeavesTheClustersChoice() throws IOException {
+        done(choices.adopt(setting("max-txn-ops", "200", Scope.CLUSTER)));
+        done(choices.set(Map.of("max-txn-ops", "300"), KEPT));
+        assertEquals(List.of("keeps its own choice, so the cluster's value of --max-txn-ops has no effect: the kept value of --max-txn-ops counts"),
+                choices.check(setting("max-txn-ops", "400", Scope.CLUSTER)).notes());
+        done(choices.reset("max-txn-ops"));
+        assertEquals("a rollout has chosen max-txn-ops, so only 'rollout reset max-txn-ops --yes' removes that choice", choices.reset("max-txn-ops").text());
+        assertEquals("200", flagsOfAStart().config().text("max-txn-ops"));
+    }
+
+    @Test
+    void failedTrialBringsTheTemporaryValueBack() {
+        done(choices.set(Map.of("max-txn-ops", "300"), UNTIL_RESTART));
+        done(choices.tryOut(setting("max-txn-ops", "400", Scope.CLUSTER)));
+        assertEquals("400", config.text("max-txn-ops"));
+        done(choices.endTrial(Set.of(new Subject(Kind.SETTING, "max-txn-ops"))));
+        assertEquals("300", config.text("max-txn-ops"));
+        done(choices.adopt(setting("max-txn-ops", "400", Scope.CLUSTER)));
+        assertEquals("400", config.text("max-txn-ops"));
+    }
+
+    @Test
+    void trialOfARemovalEndsAtTheNextStart() throws IOException {
+        done(choices.adopt(setting("max-txn-ops", "200", Scope.CLUSTER)));
+        done(choices.tryOut(removal(Kind.SETTING, "max-txn-ops")));
+        assertEquals("128", config.text("max-txn-ops"));
+        assertEquals("200", flagsOfAStart().config().text("max-txn-ops"));
+    }
+
+    @Test
+    void laterOfExceptionAndKeptValueCounts() {
+        done(choices.set(Map.of("max-txn-ops", "300"), KEPT));
+        done(choices.adopt(setting("max-txn-ops", "400", Scope.EXCEPTION)));
+        assertEquals("400", config.text("max-txn-ops"));
+        done(choices.set(Map.of("max-txn-ops", "500"), KEPT));
+        // As the next start does.
+        done(choices.adopt(setting("max-txn-ops", "400", Scope.EXCEPTION)));
+        assertEquals("500", config.text("max-txn-ops"));
+    }
+
+    @Test
+    void newMemberTellsAChangedFlagByTheReplacedValue() {
+        var subject = new Subject(Kind.SETTING, RETENTION);
+        String present = choices.check(setting(RETENTION, "5", Scope.CLUSTER)).replaced().get(subject);
+        done(choices.adopt(List.of(new RolledOutChoice(subject, Scope.CLUSTER, Optional.of("5"), "bob", List.of("another flag")))));
+        assertEquals("1", config.text(RETENTION));
+        done(choices.adopt(List.of(new RolledOutChoice(subject, Scope.CLUSTER, Optional.of("5"), "bob", List.of("another flag", present)))));
+        assertEquals("5", config.text(RETENTION));
+    }
+
+    @Test
+    void keptRetentionKeepsItsUnitUnderTheClustersMode() {
+        done(choices.set(Map.of(RETENTION, "2"), KEPT));
+        done(choices.adopt(Stream.concat(setting(MODE, "revision", Scope.CLUSTER).stream(), setting(RETENTION, "5000", Scope.CLUSTER).stream()).toList()));
+        assertEquals(Duration.ofHours(2), config.compaction().retentionPeriod());
+    }
+
+    @Test
+    void keptValueCannotNarrowTheClustersProtection() throws IOException {
+        add("org.a", "1.0.0", GUARD);
+        done(choices.adopt(setting("guard-prefix", "/a/", Scope.CLUSTER)));
+        assertEquals("nothing was changed, because the kept value of --guard-prefix has no effect: the cluster has chosen the protection '/a/', and only "
+                + "a rollout changes that", choices.set(Map.of("guard-prefix", ""), KEPT).text());
+        assertEquals(List.of("sets --guard-prefix from '/a/' to '', which ends the protection of the old value", "restarts org.a"),
+                steps(removal(Kind.SETTING, "guard-prefix")));
+        done(choices.set(Map.of("guard-prefix", "/a/,/b/"), KEPT));
+        done(choices.set(Map.of("guard-prefix", ""), UNTIL_RESTART));
+    }
+
+    @Test
+    void noRolloutStopsAProtectionThatAFlagAsksFor() throws IOException {
+        add("org.a", "1.0.0", GUARD);
+        done(choices.set(Map.of("guard-prefix", "/a/"), UNTIL_RESTART));
+        done(choices.update("org.a", temp.resolve("org.a1.0.0.jar"), KEPT));
+        assertEquals(List.of("the cluster's stop of org.a has no effect: --guard-prefix asks for this protection"),
+                choices.check(state("org.a", RunState.STOPPED)).refusals());
+        assertThrows(BadFlagException.class, () -> choices.check(state("org.unknown", RunState.STOPPED)));
+    }
+
+    @Test
+    void switchAndItsBundleCannotContradictEachOther() throws IOException {
+        add("org.a", "1.0.0", "switch = a-on\n[a-on]\ntype = boolean\ndefault = true\nhelp = x\n");
+        done(choices.set(Map.of("a-on", "false"), UNTIL_RESTART));
+        assertEquals(Bundle.RESOLVED, find("org.a").orElseThrow().getState());
+        done(choices.start("org.a", UNTIL_RESTART));
+        done(choices.stop("org.a", UNTIL_RESTART));
+        done(choices.set(Map.of("a-on", "true"), UNTIL_RESTART));
+        assertEquals(Bundle.ACTIVE, find("org.a").orElseThrow().getState());
+        assertEquals(List.of(Kind.JAR, Kind.STATE), choices.choices().stream().map(choice -> choice.subject().kind()).sorted().toList());
+    }
+
+    @Test
+    void jarOnTrialIsRemovedWhenTheTrialEnds() throws IOException {
+        Path jar = jar("org.b", TestJars.headers("org.b", "1.0.0", Reporting.class), "");
+        Files.setPosixFilePermissions(jar, PosixFilePermissions.fromString("rw-------"));
+        var subject = new Subject(Kind.JAR, "org.b");
+        List<RolledOutChoice> change = List.of(new RolledOutChoice(subject, Scope.CLUSTER, Optional.of(jar.toString()), "bob", List.of()));
+        assertEquals(List.of("installs org.b 1.0.0", "starts org.b"), steps(change));
+        done(choices.tryOut(change));
+        done(choices.endTrial(Set.of(subject)));
+        assertEquals(Optional.empty(), find("org.b"));
+        done(choices.tryOut(change));
+        done(choices.adopt(change));
+        assertEquals(List.of("CLUSTER org.b"), lasting());
+        assertEquals(2, starts.size());
     }
 }

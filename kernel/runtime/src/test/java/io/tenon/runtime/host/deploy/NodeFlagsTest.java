@@ -9,13 +9,13 @@ import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.deploy.ChoiceStatus.Standing;
 import io.tenon.runtime.plan.Choices;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -78,12 +78,12 @@ class NodeFlagsTest {
 
     private String keep(String flag, String value, String base) {
         flags.use(Choices.NONE.with(new Choices.Choice(Choices.Kind.SETTING, flag, value, Map.of(Choices.Fact.BASE, base))), Choices.NONE);
-        return flags.lasting().conflicts().getOrDefault(flag, "");
+        return flags.choices().getFirst().note();
     }
 
     @Test
     void keptValueOverridesAnUnchangedFlagUntilItsReset() {
-        assertEquals("a kept value overrides --mail-server=a", keep("mail-server", "b", "a"));
+        assertEquals("the kept value of --mail-server overrides --mail-server=a", keep("mail-server", "b", "a"));
         assertEquals("b", config.text("mail-server"));
         flags.use(Choices.NONE, Choices.NONE);
         assertEquals("a", config.text("mail-server"));
@@ -114,10 +114,10 @@ class NodeFlagsTest {
     void flagThatIsLaterSetToItsDefaultOverridesAKeptValue() throws IOException {
         Choices kept = Choices.NONE.with(new Choices.Choice(Choices.Kind.SETTING, "log-level", "warn",
                 Map.of(Choices.Fact.BASE, flags.chosen().base("log-level"))));
-        assertEquals(Map.of(), flags.chosen().with(kept).conflicts());
+        assertEquals(Map.of("log-level", "warn"), flags.chosen().with(kept).used());
         NodeFlags later = new NodeFlags(name -> Optional.of("log-level").filter(_ -> name.equals("tenon.flags.given")), _ -> late);
         later.use(kept, Choices.NONE);
-        assertEquals(Set.of("log-level"), later.lasting().conflicts().keySet());
+        assertEquals(Standing.FLAG_CHANGED, later.choices().getFirst().standing());
         assertEquals("info", later.config().text("log-level"));
     }
 
