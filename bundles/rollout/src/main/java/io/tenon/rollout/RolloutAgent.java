@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -34,6 +35,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -63,6 +66,7 @@ final class RolloutAgent {
     private final Semaphore wakeUps = new Semaphore(0);
     private final BlockingQueue<Question> questions = new ArrayBlockingQueue<>(MAX_OPEN_QUESTIONS);
     private final AtomicReference<Optional<MemberTask.Result>> result = new AtomicReference<>(Optional.empty());
+    private final BlockingQueue<Consumer<RolloutMachine>> inputs = new ArrayBlockingQueue<>(MAX_OPEN_QUESTIONS);
     private final AtomicBoolean asksNow = new AtomicBoolean();
     private final Thread thread = Thread.ofPlatform().name("tenon-rollout").daemon().unstarted(this::run);
     private volatile Optional<Thread> worker = Optional.empty();
@@ -83,6 +87,9 @@ final class RolloutAgent {
         Optional<ConsensusStatus> consensus();
 
         LocalCondition condition(ConsensusStatus consensus, Map<ChoiceSubject, String> adopted);
+
+        /** Gives a recovered member its first record. */
+        void restore(StateFile file) throws IOException;
 
         void onStep(State state);
 
@@ -124,6 +131,14 @@ final class RolloutAgent {
 
     void request(Optional<MemberReport.Request> next) {
         request = next;
+        wake();
+    }
+
+    /** Gives the machine an input before its next step. */
+    void tell(Consumer<RolloutMachine> input) {
+        if (!inputs.offer(input)) {
+            throw new IllegalStateException("the bundle rollout has too many requests");
+        }
         wake();
     }
 
@@ -185,7 +200,11 @@ final class RolloutAgent {
                 consensus = host.consensus();
             }
             // A member that is off applies no stored choices either.
-            SavedState saved = access.trust().mode() == PeerTrust.Mode.OFF ? SavedState.NONE : file.read();
+            SavedState saved = SavedState.NONE;
+            if (access.trust().mode() != PeerTrust.Mode.OFF) {
+                host.restore(file);
+                saved = file.read();
+            }
             Driver driver = new Driver(host.identity().orElseThrow(), saved, consensus.get());
             while (!isClosed) {
                 await(driver.step() - nowMillis());
@@ -249,6 +268,7 @@ final class RolloutAgent {
             exchange.receive(machine::onAnswer);
             result.getAndSet(Optional.empty()).ifPresent(ended -> machine.onResult(ended, now));
             machine.request(request);
+            Stream.generate(inputs::poll).takeWhile(Objects::nonNull).forEach(input -> input.accept(machine));
             // While the bundle raft is replaced, there is no status. A member that does not know its role must not lead.
             Optional<ConsensusStatus> status = host.consensus();
             consensus = status.orElse(new ConsensusStatus(consensus.id(), ConsensusStatus.Role.FOLLOWER, 0, consensus.term(), consensus.commit(),

@@ -16,6 +16,7 @@ import io.tenon.api.deploy.BundleChoices;
 import io.tenon.api.deploy.PlannedBundle;
 import io.tenon.api.status.Lack;
 import io.tenon.api.status.NodeStatus;
+import io.tenon.api.status.ProblemSource;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.api.swap.EngineSwaps;
 import io.tenon.rollout.code.SignedJars;
@@ -32,6 +33,7 @@ import io.tenon.rollout.peer.ReportExchange;
 import io.tenon.rollout.probe.MemberProbe;
 import io.tenon.rollout.record.ChoiceSubject;
 import io.tenon.rollout.rules.LocalCondition;
+import io.tenon.spi.backup.ChoiceSource;
 import io.tenon.spi.node.StartCheck;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerBook;
@@ -41,6 +43,7 @@ import io.tenon.spi.transport.PeerLinks;
 import io.tenon.spi.transport.PeerRequest;
 import io.tenon.tls.TlsFlags;
 import io.tenon.wire.etcdserverpb.MemberListRequest;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Hashtable;
 import java.util.List;
@@ -72,6 +75,7 @@ public final class RolloutComponent implements RolloutAgent.Host, StartCheck, Pe
     private final MemberProbe probe;
     private final PeerAccess access;
     private final JarTransfer transfer;
+    private final ChoiceRecovery recovery;
     private final RolloutAgent agent;
     private final boolean hadState;
     /** Peers that share the authority with clients may have choices from 0.4.0, which trusted them. */
@@ -124,13 +128,15 @@ public final class RolloutComponent implements RolloutAgent.Host, StartCheck, Pe
         }
         var parts = new MemberParts(values, policy, new EngineChange(swaps, values), transfer);
         var file = new StateFile(folder.resolve("STATE"));
-        hadState = access.trust().mode() != PeerTrust.Mode.OFF && file.exists();
+        recovery = new ChoiceRecovery(values);
+        hadState = access.trust().mode() != PeerTrust.Mode.OFF && (file.exists() || recovery.isRestored());
         sharesAuthority = access.trust().mode() != PeerTrust.Mode.OFF && new TlsFlags(config.flags(), config.dataDirectory()).sharedAuthority().isPresent();
         agent = new RolloutAgent(this, file, access, new TaskRunner(parts, probe, calls, node));
         Supplier<Optional<String>> release = () -> values.patchRelease(agent.state().adopted());
         services = List.of(bundles.registerService(new String[] {StartCheck.class.getName(), PeerEndpoint.class.getName()}, this, new Hashtable<>()),
                 bundles.registerService(SignedJars.class, jars, new Hashtable<>()),
-                bundles.registerService(Rollouts.class, new ShellRequests(agent, access.trust(), board), new Hashtable<>()),
+                bundles.registerService(Rollouts.class, new ShellRequests(agent, access.trust(), board, transfer), new Hashtable<>()),
+                bundles.registerService(new String[] {ChoiceSource.class.getName(), ProblemSource.class.getName()}, recovery, new Hashtable<>()),
                 bundles.registerService(Supplier.class, release, new Hashtable<>(Map.of("tenon.patch.release", true))));
         agent.start();
         if (hadState) {
@@ -154,6 +160,10 @@ public final class RolloutComponent implements RolloutAgent.Host, StartCheck, Pe
 
     @Override
     public boolean passed() {
+        if (access.trust().mode() == PeerTrust.Mode.OFF && recovery.isRestored()) {
+            node.fail("this member was recovered with the cluster's choices, which it cannot adopt with --tenon-rollout=off. " + recovery.advice());
+            return false;
+        }
         if (caughtUpMillis == Long.MAX_VALUE) {
             // The member adopts no choice before it has caught up.
             Optional<String> refusal = refusalOfLocks();
@@ -243,7 +253,13 @@ public final class RolloutComponent implements RolloutAgent.Host, StartCheck, Pe
     }
 
     @Override
+    public void restore(StateFile file) throws IOException {
+        recovery.restore(file);
+    }
+
+    @Override
     public void onStep(RolloutAgent.State state) {
+        recovery.onStep(state, members);
         if (state.startObstacle().isEmpty()) {
             mayServe = true;
         }

@@ -1,10 +1,16 @@
 package io.tenon.rollout;
 
 import io.tenon.api.status.Problem;
+import io.tenon.rollout.code.CodeRefusedException;
+import io.tenon.rollout.code.SignedJars;
 import io.tenon.rollout.record.ChangeRequest;
+import io.tenon.rollout.record.ChoiceSubject;
+import io.tenon.rollout.record.JarValue;
 import io.tenon.rollout.record.RolloutView;
 import io.tenon.rollout.rules.RolloutPlan;
+import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The rollouts of a member, for its command, its page of the console and its metrics. A service within this bundle. Thread-safe.
@@ -33,4 +39,13 @@ public interface Rollouts {
 
     /** Blocks until the leader has ended the pause of this rollout, or has begun to take it back. */
     void endPause(ChangeRequest request) throws InterruptedException;
+
+    /** A chosen jar, which is fetched from a peer if this member lacks it. Blocks. */
+    SignedJars.Jar obtain(JarValue value) throws CodeRefusedException, IOException;
+
+    /** Has this member try at once to adopt the choices that it lacks. Never blocks. */
+    void adoptAgain();
+
+    /** Lets this member serve without these choices, until its next start. Never blocks. */
+    void serveWithout(Set<ChoiceSubject> subjects);
 }

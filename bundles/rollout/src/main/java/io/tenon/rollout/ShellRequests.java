@@ -2,9 +2,14 @@ package io.tenon.rollout;
 
 import io.tenon.api.status.Problem;
 import io.tenon.api.status.StatusBoard;
+import io.tenon.rollout.code.CodeRefusedException;
+import io.tenon.rollout.code.SignedJars;
+import io.tenon.rollout.peer.JarTransfer;
 import io.tenon.rollout.peer.PeerTrust;
 import io.tenon.rollout.record.ChangeRequest;
+import io.tenon.rollout.record.ChoiceSubject;
 import io.tenon.rollout.record.ClusterRecord;
+import io.tenon.rollout.record.JarValue;
 import io.tenon.rollout.record.MemberReport;
 import io.tenon.rollout.record.MemberReport.Intent;
 import io.tenon.rollout.record.PeerView;
@@ -12,8 +17,10 @@ import io.tenon.rollout.record.Rollout;
 import io.tenon.rollout.record.RolloutView;
 import io.tenon.rollout.rules.RolloutMachine;
 import io.tenon.rollout.rules.RolloutPlan;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -30,10 +37,12 @@ final class ShellRequests implements Rollouts {
 
     private final RolloutAgent agent;
     private final StatusBoard board;
+    private final JarTransfer transfer;
     private final boolean isOff;
     private final Semaphore turn = new Semaphore(1, true);
 
-    ShellRequests(RolloutAgent agent, PeerTrust trust, StatusBoard board) {
+    ShellRequests(RolloutAgent agent, PeerTrust trust, StatusBoard board, JarTransfer transfer) {
+        this.transfer = transfer;
         this.board = board;
         this.agent = agent;
         isOff = trust.mode() == PeerTrust.Mode.OFF;
@@ -111,6 +120,21 @@ final class ShellRequests implements Rollouts {
         if (confirmed.isEmpty()) {
             throw new IllegalStateException("no leader has confirmed that; \"rollout status\" shows whether the rollout is still paused");
         }
+    }
+
+    @Override
+    public SignedJars.Jar obtain(JarValue value) throws CodeRefusedException, IOException {
+        return transfer.obtain(value, view().self());
+    }
+
+    @Override
+    public void adoptAgain() {
+        agent.tell(RolloutMachine::adoptAgain);
+    }
+
+    @Override
+    public void serveWithout(Set<ChoiceSubject> subjects) {
+        agent.tell(machine -> machine.serveWithout(subjects));
     }
 
     /** Publishes a request until it has an outcome. Empty after the timeout. */

@@ -319,6 +319,11 @@ public final class SignedJars {
         }
     }
 
+    /** Whether the installation has this bundle in any version. */
+    public boolean isShipped(String bundle) {
+        return isSuperseded(bundle, new JarValue(Version.emptyVersion.toString(), ""));
+    }
+
     private static boolean supersedes(Shipped shipped, JarValue value) {
         return shipped.version().compareTo(Version.parseVersion(value.version())) >= 0;
     }

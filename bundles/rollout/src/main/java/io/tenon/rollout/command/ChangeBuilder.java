@@ -23,6 +23,7 @@ import io.tenon.rollout.record.JarValue;
 import io.tenon.rollout.record.PeerView;
 import io.tenon.rollout.record.Rollout;
 import io.tenon.rollout.record.RolloutView;
+import io.tenon.rollout.record.SetAside;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -94,10 +95,13 @@ final class ChangeBuilder {
             case STORAGE -> each(operands, engine -> storage(engine, member));
             case DEPLOY -> each(operands, word -> deploy(path(word), member));
             case RESET -> each(operands, word -> reset(word, member));
-            case APPLY -> apply(path(operands.getFirst()));
+            case APPLY -> apply(fileToApply(operands.getFirst()));
             case UNDO -> undo();
-            case STATUS, HISTORY, EXPORT, WAIT, CONTINUE, CANCEL -> throw new IllegalStateException(arguments.form().word() + " changes no choice");
+            case STATUS, HISTORY, EXPORT, WAIT, CONTINUE, CANCEL, SERVE -> throw new IllegalStateException(arguments.form().word() + " changes no choice");
         };
+        // A choice that is made again is no longer set aside.
+        SetAside.in(accepted).stream().filter(aside -> Optional.ofNullable(edits.get(List.of(aside.subject(), aside.member()))).flatMap(ChoiceEdit::after).isPresent())
+                .forEach(this::dismiss);
         List<ChoiceEdit> all = edits();
         String command = "rollout " + arguments.form().word() + " " + subjects + (member.isEmpty() ? "" : " " + RolloutArguments.MEMBER + " " + member);
         String shortened = command.length() <= MAX_COMMAND_CHARS ? command : command.substring(0, MAX_COMMAND_CHARS) + "...";
@@ -131,6 +135,10 @@ final class ChangeBuilder {
         if (earlier != null && !earlier.equals(edit)) {
             throw new IllegalArgumentException(subject + " is given twice, with different values");
         }
+    }
+
+    private void dismiss(SetAside aside) {
+        choose(aside.subject(), aside.entry().member(), Optional.empty());
     }
 
     private String set(String member) {
@@ -225,6 +233,14 @@ final class ChangeBuilder {
         return requireFile(Path.of(path));
     }
 
+    private static Path fileToApply(String word) {
+        if (word.equals(ChoicesYaml.STANDARD_INPUT.toString())) {
+            return ChoicesYaml.STANDARD_INPUT;
+        }
+        Path given = path(word);
+        return Files.isDirectory(given) ? requireFile(given.resolve(ExportFolder.FILE)) : given;
+    }
+
     private static Path requireFile(Path path) {
         Path file = path.toAbsolutePath().normalize();
         if (!(Files.isRegularFile(file) || Files.isDirectory(file)) || !Files.isReadable(file)) {
@@ -255,10 +271,14 @@ final class ChangeBuilder {
     private void deployJar(SignedJars.Jar jar, String member) {
         BundleName name = jar.name();
         choose(ChoiceSubject.jar(name.text()), member, Optional.of(jar.value().toString()));
+        SetAside.in(accepted).stream().filter(aside -> aside.group().equals(name.text()) && aside.subject().kind() != Kind.JAR && !jars.isShipped(name.text()))
+                .filter(aside -> (member.isEmpty() || aside.member().equals(member)) && accepted.find(aside.subject(), aside.member()).isEmpty())
+                .forEach(aside -> choose(aside.subject(), aside.member(), Optional.of(aside.entry().value())));
         // A shipped bundle may have been replaced, so that its jar is no longer that of the installation.
         boolean isShipped = bundles.bundles().stream().filter(bundle -> bundle.name().symbolicName().equals(name.symbolicName()))
                 .anyMatch(bundle -> bundle.now().source() == JarSource.INSTALLATION || name.symbolicName().startsWith("io.tenon."));
-        if (!isShipped && !accepted.of(member).containsKey(ChoiceSubject.state(name.text()))) {
+        if (!isShipped && !accepted.of(member).containsKey(ChoiceSubject.state(name.text()))
+                && !edits.containsKey(List.of(ChoiceSubject.state(name.text()), member))) {
             choose(ChoiceSubject.state(name.text()), member, Optional.of(ChoiceSubject.RUNNING));
         }
     }
@@ -277,6 +297,12 @@ final class ChangeBuilder {
     }
 
     private String reset(String word, String member) {
+        List<SetAside> dismissed = SetAside.in(accepted).stream().filter(aside -> member.isEmpty() || aside.member().equals(member))
+                .filter(aside -> List.of(aside.group(), aside.subject().name(), aside.subject().key()).contains(word.replaceFirst("^--(?=.)", ""))).toList();
+        if (!dismissed.isEmpty()) {
+            dismissed.forEach(this::dismiss);
+            return word;
+        }
         Set<String> bundleNames = bundles.bundles().stream().map(PlannedBundle::name).filter(name -> name.isCalled(word)).map(BundleName::text)
                 .collect(Collectors.toSet());
         String flag = word.replaceFirst("^--", "");
@@ -350,7 +376,7 @@ final class ChangeBuilder {
                 notes.add("Warning: the file has exceptions for " + member + ", which is not a member.");
             }
         }
-        accepted.entries().stream().filter(entry -> !edits.containsKey(List.of(entry.subject(), entry.member())))
+        SetAside.without(accepted).entries().stream().filter(entry -> !edits.containsKey(List.of(entry.subject(), entry.member())))
                 .forEach(entry -> choose(entry.subject(), entry.member(), Optional.empty()));
         return String.valueOf(file.getFileName());
     }
@@ -377,11 +403,14 @@ final class ChangeBuilder {
     }
 
     private void applyJar(FileChoice line, Path file) throws CodeRefusedException, IOException {
-        if (accepted.find(line.subject(), line.member()).equals(Optional.of(line.value()))) {
+        // No member runs a jar that its installation has overtaken, so an export has only its digest.
+        boolean isDigest = line.value().contains("sha256:");
+        if (accepted.find(line.subject(), line.member()).equals(Optional.of(line.value()))
+                || isDigest && jars.isSuperseded(line.subject().name(), JarValue.parse(line.value()))) {
             choose(line.subject(), line.member(), Optional.of(line.value()));
             return;
         }
-        SignedJars.Jar jar = line.value().contains("sha256:") ? storedJar(JarValue.parse(line.value()))
+        SignedJars.Jar jar = isDigest ? findJar(JarValue.parse(line.value()), file)
                 : jars.add(requireFile(file.resolveSibling(line.value())));
         if (!requireNewer(jar).name().isCalled(line.subject().name())) {
             throw new IllegalArgumentException("this is a jar of " + jar.name().text() + ", not of " + line.subject().name());
@@ -392,8 +421,14 @@ final class ChangeBuilder {
         choose(ChoiceSubject.jar(jar.name().text()), line.member(), Optional.of(jar.value().toString()));
     }
 
-    private SignedJars.Jar storedJar(JarValue value) throws CodeRefusedException {
-        return jars.find(value).orElseThrow(() -> new IllegalArgumentException("this member does not have that jar; name its file instead of its digest"));
+    private SignedJars.Jar findJar(JarValue value, Path file) throws CodeRefusedException, IOException {
+        Optional<SignedJars.Jar> stored = jars.find(value);
+        if (stored.isPresent()) {
+            return stored.get();
+        }
+        Optional<Path> beside = file.getParent() == null ? Optional.empty() : new ExportFolder(file.getParent(), jars).find(value);
+        return jars.add(beside.orElseThrow(() -> new IllegalArgumentException("neither this member nor the folder of the file has a jar with that digest; "
+                + "put the jar beside the file, or name its path instead of its digest")));
     }
 
     /** Flags are checked together, because one may depend on another. A refusal is assigned to the line of the flag that it names. */

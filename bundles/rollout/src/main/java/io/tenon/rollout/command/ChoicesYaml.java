@@ -3,6 +3,7 @@ package io.tenon.rollout.command;
 import io.tenon.rollout.record.ChoiceSubject;
 import io.tenon.rollout.record.ChoiceSubject.Kind;
 import io.tenon.rollout.record.ClusterChoices;
+import io.tenon.rollout.record.SetAside;
 import io.tenon.yaml.YamlException;
 import io.tenon.yaml.YamlNode;
 import io.tenon.yaml.YamlNode.Entry;
@@ -27,6 +28,8 @@ import java.util.stream.Stream;
 
 /** The file of {@code rollout export} and {@code rollout apply}. A message names the line, and quotes no value. */
 final class ChoicesYaml {
+    /** In the place of a file. The shell gives each command the input of its client as {@link System#in}. */
+    static final Path STANDARD_INPUT = Path.of("-");
     private static final String MEMBERS = "members";
 
     private final Path file;
@@ -51,7 +54,8 @@ final class ChoicesYaml {
     }
 
     /** Only printable ASCII is written, because the shell would escape other characters in its own way. */
-    static String write(ClusterChoices choices) {
+    static String write(ClusterChoices accepted) {
+        ClusterChoices choices = SetAside.without(accepted);
         Map<String, Object> root = sectionsOf(choices, ClusterChoices.ALL_MEMBERS);
         Map<String, Object> members = new TreeMap<>();
         choices.entries().stream().map(ClusterChoices.Entry::member).filter(member -> !member.isEmpty()).distinct()
@@ -93,12 +97,21 @@ final class ChoicesYaml {
     }
 
     private YamlNode document() {
-        try (InputStream in = Files.newInputStream(file)) {
-            return YamlReader.read(YamlReader.decode(in.readNBytes(YamlReader.MAX_BYTES + 1)));
+        try {
+            return YamlReader.read(YamlReader.decode(content()));
         } catch (YamlException malformed) {
             throw refusal(malformed.line(), malformed.getMessage());
         } catch (IOException unreadable) {
             throw new IllegalStateException(file + ": cannot be read: " + unreadable.getMessage(), unreadable);
+        }
+    }
+
+    private byte[] content() throws IOException {
+        if (file.equals(STANDARD_INPUT)) {
+            return System.in.readNBytes(YamlReader.MAX_BYTES + 1);
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            return in.readNBytes(YamlReader.MAX_BYTES + 1);
         }
     }
 

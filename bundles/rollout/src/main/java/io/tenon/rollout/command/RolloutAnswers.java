@@ -12,6 +12,7 @@ import io.tenon.rollout.record.PeerView;
 import io.tenon.rollout.record.PeerView.Presence;
 import io.tenon.rollout.record.Rollout;
 import io.tenon.rollout.record.RolloutView;
+import io.tenon.rollout.record.SetAside;
 import io.tenon.rollout.report.ClusterOverview;
 import io.tenon.rollout.report.MemberDifferences;
 import io.tenon.rollout.report.RolloutRow;
@@ -124,7 +125,8 @@ final class RolloutAnswers {
 
     static RolloutAnswer export(RolloutView view) {
         String yaml = ChoicesYaml.write(view.record().accepted());
-        return new RolloutAnswer(yaml, new TreeMap<>(Map.of("choices", ClusterOverview.choices(view.record().accepted()), "yaml", yaml + "\n")));
+        return new RolloutAnswer(yaml, new TreeMap<>(Map.of("choices", ClusterOverview.choices(SetAside.without(view.record().accepted())),
+                "yaml", yaml + "\n")));
     }
 
     /** @param notes of the command itself */

@@ -41,7 +41,7 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
 
     /** The first word that is not an option. */
     enum Form {
-        STATUS, HISTORY, EXPORT, WAIT, CONTINUE, CANCEL, SET, START, STOP, STORAGE, DEPLOY, RESET, APPLY, UNDO;
+        STATUS, HISTORY, EXPORT, WAIT, CONTINUE, CANCEL, SERVE, SET, START, STOP, STORAGE, DEPLOY, RESET, APPLY, UNDO;
 
         String word() {
             return name().toLowerCase(Locale.ROOT);
@@ -55,7 +55,7 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
             return switch (this) {
                 case STATUS -> List.of(JSON, ALL);
                 case HISTORY, EXPORT, WAIT -> List.of(JSON);
-                case CONTINUE, CANCEL -> List.of(JSON, YES);
+                case CONTINUE, CANCEL, SERVE -> List.of(JSON, YES);
                 case APPLY, UNDO -> List.of(JSON, YES, OBSERVE, PAUSE, WITHOUT);
                 case SET, START, STOP, STORAGE, DEPLOY, RESET -> List.of(JSON, YES, OBSERVE, PAUSE, WITHOUT, MEMBER);
             };
@@ -73,8 +73,8 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
         form.options().forEach(name -> spec.addOption(OptionSpec.builder(name).arity(WITH_VALUE.contains(name) ? "1" : "0")
                 .type(name.equals(WITHOUT) ? String[].class : WITH_VALUE.contains(name) ? String.class : boolean.class).build()));
         switch (form) {
-            case STATUS, HISTORY, EXPORT, WAIT, CONTINUE, CANCEL -> { }
-            case STORAGE, APPLY, UNDO -> spec.addPositional(PositionalParamSpec.builder().index("0").type(String.class).build());
+            case STATUS, HISTORY, WAIT, CONTINUE, CANCEL, SERVE -> { }
+            case STORAGE, APPLY, UNDO, EXPORT -> spec.addPositional(PositionalParamSpec.builder().index("0").type(String.class).build());
             case SET, START, STOP, DEPLOY, RESET -> spec.addPositional(PositionalParamSpec.builder().index("0..*").type(String[].class).build());
         }
         // A flag may be named with its hyphens, and its value may begin with "@". No word ends the options, so "--yes" and "--member" are never operands.
@@ -84,7 +84,7 @@ record RolloutArguments(Form form, List<String> operands, Map<String, List<Strin
             ParseResult parsed = new CommandLine(spec).parseArgs(rest.toArray(String[]::new));
             if (!parsed.unmatched().isEmpty()) {
                 throw unknown(parsed.unmatched().getFirst());
-            } else if (parsed.matchedPositionals().isEmpty() && !spec.positionalParameters().isEmpty() && form != Form.UNDO) {
+            } else if (parsed.matchedPositionals().isEmpty() && !spec.positionalParameters().isEmpty() && form != Form.UNDO && form != Form.EXPORT) {
                 throw new IllegalArgumentException(form.word() + " what?");
             }
             Map<String, List<String>> options = new TreeMap<>();

@@ -54,7 +54,9 @@ import org.osgi.service.component.annotations.Reference;
     "tenon.command.usage=rollout storage ENGINE       swaps the storage engine",
     "tenon.command.usage=rollout deploy FILE...       signed jars, or the archive of a patch release; paths as the server sees them",
     "tenon.command.usage=rollout reset NAME...        removes the choices for flags, bundles, storage or release",
-    "tenon.command.usage=rollout export               prints the choices as YAML; rollout apply FILE makes them equal to such a file",
+    "tenon.command.usage=rollout export [FOLDER]      prints the choices as YAML, or writes that file and the jars to a folder",
+    "tenon.command.usage=rollout apply FILE           makes the choices equal to such a file or folder; - reads the standard input",
+    "tenon.command.usage=rollout serve                lets this member serve without the choices that its start waits for",
     "tenon.command.usage=rollout history              the last rollouts, with their numbers",
     "tenon.command.usage=rollout undo [NUMBER]        reverses that rollout, or else the newest accepted one that is not undone",
     "tenon.command.usage=rollout wait                 follows the running rollout; rollout cancel takes it back",
@@ -124,12 +126,18 @@ public final class RolloutCommand {
         return switch (arguments.form()) {
             case STATUS -> format(RolloutAnswers.status(view, arguments), arguments);
             case HISTORY -> format(RolloutAnswers.history(view), arguments);
-            case EXPORT -> format(RolloutAnswers.export(requireChoices(view)), arguments);
+            case EXPORT -> format(export(arguments, requireChoices(view)), arguments);
+            case SERVE -> format(new WaitingMember(rollouts).serve(arguments), arguments);
             case WAIT -> await(arguments, view, operator);
             case CONTINUE -> endPause(arguments, view, operator);
             case CANCEL -> cancel(arguments, view, operator);
             case SET, START, STOP, STORAGE, DEPLOY, RESET, APPLY, UNDO -> change(arguments, view, operator);
         };
+    }
+
+    private RolloutAnswer export(RolloutArguments arguments, RolloutView view) {
+        return arguments.operands().isEmpty() ? RolloutAnswers.export(view)
+                : new ExportFolder(Path.of(arguments.operands().getFirst()).toAbsolutePath().normalize(), jars).write(view.record().accepted(), rollouts);
     }
 
     /** An export that lacks the cluster's choices could replace the only copy of them. */
@@ -160,6 +168,10 @@ public final class RolloutCommand {
         ChangeRequest request = change.request();
         if (request.edits().isEmpty()) {
             return format(new RolloutAnswer("Neither the file nor the cluster has a choice.", Map.of("edits", List.of())), arguments);
+        }
+        Optional<RolloutAnswer> adopted = arguments.form() == Form.DEPLOY ? new WaitingMember(rollouts).adopt(request, view) : Optional.empty();
+        if (adopted.isPresent()) {
+            return format(adopted.get(), arguments);
         }
         RolloutPlan plan = rollouts.plan(request);
         RolloutAnswer shown = RolloutAnswers.plan(plan, rollouts.view(), change.notes());
@@ -229,7 +241,7 @@ public final class RolloutCommand {
         }
         List<String> names = bundles.bundles().stream().map(bundle -> bundle.name().text()).toList();
         Stream<String> operands = switch (form.get()) {
-            case STATUS, HISTORY, EXPORT, WAIT, CONTINUE, CANCEL, UNDO -> Stream.empty();
+            case STATUS, HISTORY, EXPORT, WAIT, CONTINUE, CANCEL, SERVE, UNDO -> Stream.empty();
             case SET -> view.member(view.self()).flatMap(PeerView::report).stream().flatMap(report -> report.status().values().keySet().stream())
                     .filter(subject -> subject.kind() == Kind.SETTING && TravelRules.refusal(subject.name(), "").isEmpty()).map(ChoiceSubject::name);
             case START, STOP -> names.stream();

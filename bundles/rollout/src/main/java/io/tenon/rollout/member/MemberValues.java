@@ -3,12 +3,14 @@ package io.tenon.rollout.member;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.deploy.BundleChoices;
+import io.tenon.api.deploy.ChoiceStatus;
 import io.tenon.api.deploy.PlannedBundle;
 import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.api.deploy.PlannedBundle.RunState;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.rollout.code.SignedJars;
 import io.tenon.rollout.record.ChoiceSubject;
+import io.tenon.rollout.record.ClusterChoices;
 import io.tenon.rollout.record.JarValue;
 import java.nio.file.Path;
 import java.util.Map;
@@ -77,5 +79,12 @@ public record MemberValues(NodeConfig config, BundleChoices choices, StatusBoard
     /** The member's own copy of a jar, if a lasting choice or a trial has selected it. */
     Optional<Path> keptFile(String name, JarValue value) {
         return bundle(name).filter(bundle -> bundle.now().source() == JarSource.KEPT && jar(bundle).equals(Optional.of(value))).map(bundle -> bundle.now().file());
+    }
+
+    /** True if a flag of this member was changed after this choice, and so counts over it. */
+    public boolean hasChangedFlag(ClusterChoices.Entry entry) {
+        ChoiceStatus.Scope scope = entry.member().equals(ClusterChoices.ALL_MEMBERS) ? ChoiceStatus.Scope.CLUSTER : ChoiceStatus.Scope.EXCEPTION;
+        return (scope == ChoiceStatus.Scope.CLUSTER || entry.member().equals(config.name())) && choices.choices().stream().anyMatch(choice -> choice.scope() == scope
+                && choice.standing() == ChoiceStatus.Standing.FLAG_CHANGED && ChoiceTranslation.subject(entry.subject()).equals(Optional.of(choice.subject())));
     }
 }

@@ -33,4 +33,9 @@ public record RolloutView(long self, long leader, ClusterRecord record, List<Pee
         return Stream.concat(record.running().map(Rollout::request).stream(), planned).filter(asked -> asked.id().equals(request)).findFirst()
                 .map(asked -> record.accepted().with(asked.edits()));
     }
+
+    /** The status of this member; empty until it knows its cluster. */
+    public Optional<MemberReport.Status> own() {
+        return member(self).flatMap(PeerView::report).map(MemberReport::status);
+    }
 }

@@ -31,6 +31,12 @@ final class ChoiceAdoption {
     private final Map<ChoiceSubject, Attempt> attempts = new HashMap<>();
     private SortedMap<ChoiceSubject, String> wanted = new TreeMap<>();
     private List<ClusterChoices.Entry> entries = List.of();
+    /** These do not hold the start. */
+    private final Set<ChoiceSubject> waived = new TreeSet<>();
+    /** The wanted jars that a peer runs, so that it can deliver them. */
+    private List<ChoiceSubject> offered = List.of();
+    /** Outlasts an attempt that is under way, which may have begun before the cause was corrected. */
+    private boolean isRetryDue;
     private long retryMillis = MIN_RETRY_MILLIS;
     private long retryAtMillis;
 
@@ -65,6 +71,22 @@ final class ChoiceAdoption {
 
     void forget(Collection<ChoiceSubject> subjects) {
         attempts.keySet().removeAll(subjects);
+    }
+
+    void retryNow() {
+        isRetryDue = true;
+    }
+
+    void waive(Collection<ChoiceSubject> subjects) {
+        waived.addAll(subjects);
+    }
+
+    /** @param values that each peer runs */
+    void onPeers(List<Map<ChoiceSubject, String>> values) {
+        List<ChoiceSubject> before = offered;
+        offered = wanted.keySet().stream().filter(subject -> subject.kind() == ChoiceSubject.Kind.JAR
+                && values.stream().anyMatch(peer -> wanted.get(subject).equals(peer.get(subject)))).toList();
+        isRetryDue |= !before.containsAll(offered);
     }
 
     private Optional<String> value(ChoiceSubject subject) {
@@ -102,17 +124,19 @@ final class ChoiceAdoption {
         if (!isSettled()) {
             return Optional.of("it adopts the cluster's choices");
         }
-        return wanted.keySet().stream().filter(subject -> has(subject, Outcome.FAILED) && (!wanted.get(subject).equals(adopted.get(subject))
-                        || DeclaredFlags.has(subject.name(), BundleFlags.Trait.PROTECTS))).findFirst()
+        return wanted.keySet().stream().filter(subject -> has(subject, Outcome.FAILED) && !waived.contains(subject))
+                .filter(subject -> !wanted.get(subject).equals(adopted.get(subject)) || DeclaredFlags.has(subject.name(), BundleFlags.Trait.PROTECTS)).findFirst()
                 .map(subject -> "it cannot adopt the cluster's choice of " + subject + ": " + attempts.get(subject).reason
-                        + "; to serve without it, use \"rollout reset\" with --without on another member, or --tenon-rollout-locked on this one");
+                        + (subject.kind() == ChoiceSubject.Kind.JAR ? "; \"rollout deploy FILE\" gives this member the signed jar" : "")
+                        + "; \"rollout serve --yes\" lets it serve without the choice");
     }
 
     /** The task that is due. The caller saves {@link #owned} before it runs the task. */
     Optional<MemberTask> nextTask(long nowMillis) {
         SortedMap<ChoiceSubject, Optional<String>> change = new TreeMap<>();
-        subjects().filter(subject -> attempt(subject).isEmpty() || (!has(subject, Outcome.KEPT) && nowMillis >= retryAtMillis))
+        subjects().filter(subject -> attempt(subject).isEmpty() || (!has(subject, Outcome.KEPT) && (isRetryDue || nowMillis >= retryAtMillis)))
                 .forEach(subject -> change.put(subject, value(subject)));
+        isRetryDue = false;
         owned.addAll(change.keySet());
         return change.isEmpty() ? Optional.empty() : Optional.of(new MemberTask.Keep(change));
     }

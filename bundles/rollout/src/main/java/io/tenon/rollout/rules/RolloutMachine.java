@@ -3,6 +3,7 @@ package io.tenon.rollout.rules;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.rollout.record.ChangeRequest;
+import io.tenon.rollout.record.ChoiceSubject;
 import io.tenon.rollout.record.ClusterRecord;
 import io.tenon.rollout.record.MemberCheck;
 import io.tenon.rollout.record.MemberReport;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -82,6 +84,16 @@ public final class RolloutMachine {
     /** Publishes the request of this member's shell, or withdraws it. */
     public void request(Optional<MemberReport.Request> next) {
         request = next;
+    }
+
+    /** The operator has corrected the cause, so the next attempt at the choices that the member lacks is due at once. */
+    public void adoptAgain() {
+        adoption.retryNow();
+    }
+
+    /** The operator lets the member serve although it cannot adopt these choices. */
+    public void serveWithout(Set<ChoiceSubject> subjects) {
+        adoption.waive(subjects);
     }
 
     public void onResult(MemberTask.Result result, long nowMillis) {
@@ -164,6 +176,7 @@ public final class RolloutMachine {
 
     private void superviseTrial(ClusterRecord known, long nowMillis) {
         adoption.want(known.accepted(), name);
+        adoption.onPeers(peerReports().map(report -> report.status().values()).toList());
         Answer leader = answers.get(member.leader());
         if (leader != null && leader.presence == Presence.PRESENT) {
             leaderHeardMillis = Math.max(leaderHeardMillis, leader.askedMillis);

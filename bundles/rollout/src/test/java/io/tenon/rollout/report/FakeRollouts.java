@@ -2,10 +2,13 @@ package io.tenon.rollout.report;
 
 import io.tenon.api.status.Problem;
 import io.tenon.rollout.Rollouts;
+import io.tenon.rollout.code.CodeRefusedException;
+import io.tenon.rollout.code.SignedJars;
 import io.tenon.rollout.record.ChangeImpact;
 import io.tenon.rollout.record.ChangeRequest;
 import io.tenon.rollout.record.ChoiceSubject;
 import io.tenon.rollout.record.ClusterRecord;
+import io.tenon.rollout.record.JarValue;
 import io.tenon.rollout.record.MemberCheck;
 import io.tenon.rollout.record.MemberReport;
 import io.tenon.rollout.record.MemberReport.Status;
@@ -16,6 +19,7 @@ import io.tenon.rollout.record.RolloutView;
 import io.tenon.rollout.record.TrialReport;
 import io.tenon.rollout.record.TrialReport.Phase;
 import io.tenon.rollout.rules.RolloutPlan;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -23,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -38,6 +43,8 @@ public final class FakeRollouts implements Rollouts {
     public ClusterRecord record = ClusterRecord.NONE;
     public MemberCheck check = new MemberCheck(ChangeImpact.BUNDLE, List.of("restarts backup"), List.of());
     public long leader = 3;
+    public Optional<SignedJars> jars = Optional.empty();
+    public final List<ChoiceSubject> waived = new ArrayList<>();
 
     public FakeRollouts() {
         IntStream.rangeClosed(1, 3).forEach(id -> members.put("m" + id, new PeerView(id, "m" + id, false, Presence.PRESENT, "",
@@ -149,5 +156,25 @@ public final class FakeRollouts implements Rollouts {
     public void endPause(ChangeRequest request) {
         editRunning(rollout -> rollout.with(new Rollout.Pause(rollout.pausedAfter().orElseThrow(), Optional.of(request.author()))));
         finish();
+    }
+
+    @Override
+    public SignedJars.Jar obtain(JarValue value) throws CodeRefusedException, IOException {
+        return jars.orElseThrow().find(value).orElseThrow(() -> new IOException("no member has delivered the jar"));
+    }
+
+    @Override
+    public void adoptAgain() {
+        editStatus("m1", old -> new Status(old.values(), Optional.empty(), old.nextNumber(), Map.of()));
+    }
+
+    @Override
+    public void serveWithout(Set<ChoiceSubject> subjects) {
+        waived.addAll(subjects);
+    }
+
+    /** The member m1 waits for a choice. */
+    public void waitFor(ChoiceSubject subject) {
+        editStatus("m1", old -> new Status(old.values(), Optional.of("it starts"), old.nextNumber(), Map.of(subject, "no member has delivered it")));
     }
 }

@@ -10,16 +10,21 @@ import io.grpc.Status;
 import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.Etcdctl;
 import io.tenon.blackbox.TenonServer;
+import io.tenon.blackbox.TenonUtil;
 import io.tenon.blackbox.V2Client;
 import io.tenon.blackbox.rollout.TroubleBundle.Mistake;
 import io.tenon.harness.OperatorShell;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
+import io.tenon.servers.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -202,5 +207,70 @@ class RolloutIT {
         // The new value restarts the bundle that holds the start.
         String log = replaced.log();
         assertTrue(log.substring(0, log.indexOf("ready to serve client requests")).contains(fix), log);
+    }
+
+    @Test
+    @Order(9)
+    void recoveryRestoresTheChoicesButNotForACopy() throws Exception {
+        Path backup = folder.resolve("backup");
+        Path export = folder.resolve("export");
+        cluster.ok("m3", "deploy " + cluster.jars().trouble("1.0.2", Mistake.NONE) + " " + cluster.jars().notes() + NOW);
+        cluster.ok("m3", "set tenon-backup-url=" + backup + " tenon-protect=/app/" + NOW);
+        cluster.ok("m1", "export " + export);
+        Await.value("the choices in the backup", () -> TenonUtil.run("recover", backup).out(), report -> report.contains("--tenon-protect=/app/: restored"));
+        checkCopy(backup);
+
+        cluster.servers().forEach(TenonServer::kill);
+        for (String name : List.of("m1", "m2", "m3")) {
+            FileTree.remove(cluster.server(name).dataDirectory());
+            String report = TenonUtil.run("recover", backup, "--data-dir", cluster.server(name).dataDirectory(), "--name", name).ok();
+            assertTrue(report.matches("(?s).*jar of notes [^\n]*SET ASIDE.*jar of trouble [^\n]*WAIT.*"), report);
+            cluster.launch(name, SMALL_QUOTA);
+        }
+        cluster.servers().forEach(RolloutIT::awaitMissingJar);
+        try (Stream<Path> files = Files.list(export)) {
+            cluster.ok("m2", "deploy " + files.map(Path::toString).filter(file -> file.matches(".*/(trouble|mvcc)-[^/]*jar")).collect(Collectors.joining(" ")));
+        }
+        cluster.awaitReady();
+        assertEquals(onAll("1.0.2"), cluster.versions("trouble"));
+        assertEquals(onAll("/app/"), cluster.settings("tenon-protect"));
+        Await.until("the second timeline", () -> timelines(backup) == 2);
+
+        assertTrue(diag(cluster.server("m1")).contains("the recovery had no jar of notes"));
+        cluster.ok("m1", "apply " + export + NOW);
+        assertEquals(onAll("1.0.0"), cluster.versions("notes"));
+        assertFalse(diag(cluster.server("m1")).contains("the recovery"));
+        String exported = Files.readString(export.resolve("choices.yaml"));
+        assertEquals(exported.strip(), cluster.ok("m3", "export").strip());
+        String plan = CommandResult.of(OperatorShell.command(cluster.server("m3").dataDirectory(), "-c", "rollout apply -"), Map.of(), exported).ok();
+        assertTrue(plan.contains("This changes no choice"), plan);
+    }
+
+    /** The recovery records the peer URL of the original member, and only the flags of the copy have another one. */
+    private static void checkCopy(Path backup) {
+        TenonUtil.run("recover", backup, "--data-dir", folder.resolve("copy"), "--name", "m1", "--alone").ok();
+        try (TenonServer copy = TenonServer.launch(folder.resolve("copy"), "--name=m1")) {
+            awaitMissingJar(copy);
+            copy.shell().run("rollout serve --yes").ok();
+            copy.awaitReady();
+            assertEquals("/app/", RolloutCluster.setting(copy, "tenon-protect"));
+            assertTrue(diag(copy).contains("run: rollout set tenon-backup-url=" + backup + " --yes"), () -> diag(copy));
+            copy.shell().run("rollout reset backup notes trouble" + NOW).ok();
+            assertFalse(diag(copy).contains("the recovery"), () -> diag(copy));
+        }
+        assertEquals(1, timelines(backup));
+    }
+
+    private static void awaitMissingJar(TenonServer server) {
+        Await.value(RolloutCluster.TIMEOUT, "the wait for a jar", server::log, log -> log.contains("it cannot adopt the cluster's choice of jar of"));
+        assertFalse(server.log().contains("ready to serve client requests"));
+    }
+
+    private static String diag(TenonServer server) {
+        return server.shell().run("diag").output().replaceAll("\\s+", " ");
+    }
+
+    private static int timelines(Path backup) {
+        return backup.resolve("timelines").toFile().list().length;
     }
 }

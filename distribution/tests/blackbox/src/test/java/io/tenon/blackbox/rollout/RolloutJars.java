@@ -54,6 +54,13 @@ public record RolloutJars(Path folder, JarSigning key) {
         return key.sign(unsignedTrouble(version, mistake));
     }
 
+    /** The bundle {@code notes}, which has no code and protects nothing. */
+    Path notes() throws IOException {
+        String manifest = "Manifest-Version: 1.0\nBundle-ManifestVersion: 2\nBundle-SymbolicName: com.example.notes\nBundle-Name: notes\nBundle-Version: 1.0.0\n";
+        return key.sign(JarSigning.write(Files.createTempFile(folder, "notes", ".jar"), Map.of(JarFile.MANIFEST_NAME, manifest.getBytes(UTF_8),
+                "notes.txt", new byte[1])));
+    }
+
     Path unsignedTrouble(String version, TroubleBundle.Mistake mistake) throws IOException {
         Map<String, byte[]> entries = new LinkedHashMap<>();
         entries.put(JarFile.MANIFEST_NAME, """
