@@ -146,7 +146,7 @@ class CopyCheckTest {
         Node copy = start("c1", disk);
         assertRefused(Advice.SeparateCopies.class, copy);
         String text = copy.rounds.refusal().orElseThrow().text();
-        assertTrue(text.endsWith("tenon util recover '/my data/member.copy' --data-dir '/my data' --alone --name m1 "
+        assertTrue(text.endsWith("tenon util recover '/my data/member.copy' --data-dir '/my data' --alone --copy --name m1 "
                 + "--initial-advertise-peer-urls http://c1:1 --initial-cluster-token 'it'\\''s new'"), text);
         assertEquals(Optional.of("token"), disk.token);
     }

@@ -26,6 +26,7 @@ import io.tenon.rollout.report.RolloutRow;
 import io.tenon.rollout.report.RowJson;
 import io.tenon.rollout.rules.RolloutPlan;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
