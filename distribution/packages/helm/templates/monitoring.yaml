@@ -26,6 +26,15 @@ spec:
 {{- $critical := merge (dict "severity" "critical") $labels | toJson }}
 {{- $members := int (.Values.members | default .Values.replicaCount) }}
 {{- $pod := "{{ $labels.pod }}" }}
+{{- /* The metrics of the alerts that a member can lose while it reports the others, if the values ask for their bundles. */}}
+{{- $expected := list "tenon_problems" "tenon_membership_needs_operator" }}
+{{- $names := .Values.extraBundles.names }}
+{{- range $bundle, $metric := dict "corruption" "tenon_member_differs" "rollout" "tenon_rollout_differences" }}
+{{- $runs := or (has $.Values.profile (list "full" "kubernetes")) (has $bundle $names) }}
+{{- if and $runs (not (has (printf "-%s" $bundle) $names)) (gt $members 1) }}
+{{- $expected = append $expected $metric }}
+{{- end }}
+{{- end }}
 ---
 # The job is the one that the operator makes of the PodMonitor. docs/production.md says what to do about each alert.
 apiVersion: monitoring.coreos.com/v1
@@ -49,6 +58,21 @@ spec:
           labels: {{ $warning }}
           annotations:
             summary: 'Only {{ "{{ $value }}" }} of the {{ $members }} members of {{ $cluster }} vote and have a leader.'
+        # Members differ while an upgrade restarts them one after the other, so the configuration gets more time.
+        - alert: TenonProblem
+          expr: tenon_problems{ {{- $job -}} ,kind!="configuration"} > 0 or min_over_time(tenon_problems{ {{- $job -}} }[30m]) > 0
+          for: 5m
+          labels: {{ $warning }}
+          annotations:
+            summary: '{{ $pod }} has a problem of the kind {{ "{{ $labels.kind }}" }}. The command diag describes it.'
+        {{- range $expected }}
+        - alert: TenonMetricMissing
+          expr: etcd_server_has_leader{ {{- $job -}} } == 1 unless on (job, pod) {{ . }}
+          for: 30m
+          labels: {{ merge (dict "severity" "warning" "metric" .) $labels | toJson }}
+          annotations:
+            summary: '{{ $pod }} does not report {{ . }}, so its alert cannot fire.'
+        {{- end }}
         - alert: TenonNoLeader
           expr: etcd_server_has_leader{ {{- $job -}} } == 0
           for: 1m
@@ -114,7 +138,6 @@ spec:
           labels: {{ $critical }}
           annotations:
             summary: 'The data of {{ $pod }} differ from those of the other members.'
-        # Members differ while an upgrade restarts them one after the other, so this waits long.
         - alert: TenonConfigurationDiffers
           expr: max(tenon_rollout_differences{ {{- $job -}} }) > 0
           for: 30m

@@ -10,6 +10,19 @@ tests:
       - {series: 'etcd_server_has_leader{job="default/tenon",pod="tenon-2"}', values: 1x36 stale _ 0 1}
       - {series: 'etcd_server_is_learner{job="default/tenon",pod="tenon-0"}', values: 0x40}
       - {series: 'tenon_membership_needs_operator{job="default/tenon",pod="tenon-0"}', values: 0x40}
+      - {series: 'tenon_membership_needs_operator{job="default/tenon",pod="tenon-1"}', values: 0x40}
+      - {series: 'tenon_membership_needs_operator{job="default/tenon",pod="tenon-2"}', values: 0x40}
+      - {series: 'tenon_problems{job="default/tenon",pod="tenon-0"}', values: 0x40}
+      - {series: 'tenon_problems{job="default/tenon",pod="tenon-1"}', values: 0x40}
+      - {series: 'tenon_problems{job="default/tenon",pod="tenon-2"}', values: 0x40}
+      - {series: 'tenon_member_differs{job="default/tenon",pod="tenon-0"}', values: 0x40}
+      - {series: 'tenon_member_differs{job="default/tenon",pod="tenon-1"}', values: 0x40}
+      - {series: 'tenon_member_differs{job="default/tenon",pod="tenon-2"}', values: 0x40}
+      - {series: 'tenon_rollout_differences{job="default/tenon",pod="tenon-0"}', values: 0x40}
+      - {series: 'tenon_rollout_differences{job="default/tenon",pod="tenon-1"}', values: 0x40}
+      - {series: 'tenon_rollout_differences{job="default/tenon",pod="tenon-2"}', values: 0x40}
+      # The members differ during an upgrade.
+      - {series: 'tenon_problems{job="default/tenon",pod="tenon-0",kind="configuration"}', values: 0x5 1x20 0x14}
       - {series: 'tenon_tls_certificate_expiry_timestamp_seconds{job="default/tenon",pod="tenon-0",use="peer",kind="certificate"}', values: 2592000x40}
       - {series: 'etcd_server_has_leader{job="default/other",pod="other-0"}', values: 0x40}
       - {series: 'tenon_membership_needs_operator{job="default/other",pod="other-0"}', values: 1x40}
@@ -41,6 +54,34 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: default, job: default/tenon, team: storage, severity: warning}
             exp_annotations: {summary: Only 0 of the 3 members of default/tenon vote and have a leader.}
+
+  - name: a stopped bundle does not silence its alert
+    interval: 1m
+    input_series:
+      - {series: 'etcd_server_has_leader{job="default/tenon",pod="tenon-0"}', values: 1x40}
+      - {series: 'tenon_problems{job="default/tenon",pod="tenon-0",kind="alarm"}', values: 0x40}
+      - {series: 'tenon_membership_needs_operator{job="default/tenon",pod="tenon-0"}', values: 0x40}
+      - {series: 'tenon_rollout_differences{job="default/tenon",pod="tenon-0"}', values: 0x40}
+      - {series: 'tenon_member_differs{job="default/tenon",pod="tenon-0"}', values: 0x3 stale}
+    alert_rule_test:
+      - alertname: TenonMetricMissing
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {namespace: default, job: default/tenon, team: storage, severity: warning, pod: tenon-0, metric: tenon_member_differs}
+            exp_annotations: {summary: 'tenon-0 does not report tenon_member_differs, so its alert cannot fire.'}
+
+  - name: a problem of the configuration has more time than others
+    interval: 1m
+    input_series:
+      - {series: 'tenon_problems{job="default/tenon",pod="tenon-0",kind="backup"}', values: 0 1x40}
+      - {series: 'tenon_problems{job="default/tenon",pod="tenon-0",kind="configuration"}', values: 0 1x40}
+    promql_expr_test:
+      - expr: count by (kind) (ALERTS{alertname="TenonProblem",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{labels: '{kind="backup"}', value: 1}]
+      - expr: count by (kind) (ALERTS{alertname="TenonProblem",alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{kind="backup"}', value: 1}, {labels: '{kind="configuration"}', value: 1}]
 
   - name: a certificate becomes critical three days before its expiry
     interval: 1m

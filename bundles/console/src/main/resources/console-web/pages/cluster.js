@@ -13,7 +13,7 @@ export default class ClusterPage extends Page {
 
   view({cluster, problems, differing, samples}) {
     return html`
-      <div role="status">${problems.length > 0 ? problems.map(problem) : html`<p class="notice good">All members answer, and there is no alarm.</p>`}</div>
+      <div role="status">${problems.length > 0 ? problems.map(problem) : html`<p class="notice good">All members answer, and this member has no problem.</p>`}</div>
       ${cluster ? html`${summary(cluster)}<h2>Members</h2>${members(cluster, differing)}` : nothing}
       <h2>The last hour on ${session.member}</h2>
       <div class="charts">${Object.values(CHARTS).map(chart => html`<tenon-chart .chart=${chart} .samples=${samples}></tenon-chart>`)}</div>`;

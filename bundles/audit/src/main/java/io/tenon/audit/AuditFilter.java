@@ -13,6 +13,8 @@ import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.RetentionWait;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
+import io.tenon.api.status.Problem;
+import io.tenon.api.status.ProblemSource;
 import io.tenon.audit.AuditPolicy.Result;
 import io.tenon.spi.call.CallFilter;
 import io.tenon.spi.call.CallPermit;
@@ -21,6 +23,7 @@ import io.tenon.spi.state.Handover;
 import io.tenon.spi.transport.LocalMember;
 import java.nio.channels.FileChannel;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -39,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * Records calls in the audit log when they end. In the strict mode it refuses them while the log cannot be written (ADR 74). The start check passes when the
  * first attempt to write has ended, or after {@link AuditWriter#STALL_TIMEOUT}, so the strict mode already decides about the first call. Thread-safe.
  */
-@Component(service = {CallFilter.class, StartCheck.class, MetricSource.class}, immediate = true)
-public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
+@Component(service = {CallFilter.class, StartCheck.class, MetricSource.class, ProblemSource.class}, immediate = true)
+public final class AuditFilter implements CallFilter, StartCheck, MetricSource, ProblemSource {
     static final Refusal NO_OUTPUT = Refusal.of(StatusCode.UNAVAILABLE, "etcdserver: the audit log cannot be written");
     private static final CallOutcome UNFINISHED = CallOutcome.refused(Refusal.of(StatusCode.UNAVAILABLE, "the audit log stops before the command"));
     private static final Logger LOG = LoggerFactory.getLogger(AuditFilter.class);
@@ -197,6 +200,17 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return !writer.isFailing() ? List.of() : List.of(new Problem(Problem.Kind.PROTECTION, "audit-log", "the audit log cannot be written, so "
+                + (strict ? "requests are refused" : "records may be lost") + "; free the disk or repair the directory " + writer.directory()));
+    }
+
+    @Override
+    public Optional<String> pending() {
+        return writer.isOpening() ? Optional.of("the first write of the audit log") : Optional.empty();
     }
 
     @Override

@@ -239,6 +239,10 @@ final class AuditWriter {
         return state == State.FAILING || (since.isPresent() && clockNanos.getAsLong() - since.getAsLong() >= STALL_TIMEOUT.toNanos());
     }
 
+    Path directory() {
+        return directory;
+    }
+
     long writtenTotal() {
         return writtenTotal;
     }

@@ -25,6 +25,7 @@ import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.RetentionWait;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.status.Problem;
 import io.tenon.spi.call.FilterChain;
 import io.tenon.spi.state.Handover;
 import io.tenon.testkit.RecordedMetrics;
@@ -306,6 +307,20 @@ class AuditFilterTest {
         assertTrue(admits(filter, put("k")));
         assertEquals(List.of("file", "start", "call", "refused"), values("type"));
         assertEquals(1, metric(filter, "refused_total"));
+    }
+
+    @Test
+    void logThatCannotBeWrittenIsAProblem() {
+        freeBytes = 0;
+        var filter = new AuditFilter(config(Map.of()), Calls.lines(), this::write, () -> nowNanos);
+        filters.add(filter);
+        assertTrue(filter.pending().isPresent());
+        filter.writer().step();
+        assertEquals(Optional.empty(), filter.pending());
+        assertEquals(List.of(Problem.Kind.PROTECTION), filter.problems().stream().map(Problem::kind).toList());
+        freeBytes = Long.MAX_VALUE;
+        filter.writer().step();
+        assertEquals(List.of(), filter.problems());
     }
 
     @Test

@@ -134,7 +134,7 @@ final class ConsoleApi {
         var bundles = new BundleChanges(node.changes, node.bundles, node.config.dataDirectory());
         var swaps = new StorageSwaps(node.swaps);
         return List.of(
-                json(GET, "cluster", USER, _ -> overview.read()),
+                json(GET, "cluster", USER, exchange -> exchange.caller().isRoot() ? overview.read() : overview.readWithoutDetails()),
                 json(GET, "charts", USER, exchange -> metrics.after(exchange.time("after", Instant.EPOCH).toEpochMilli())),
                 json(GET, "slow", ROOT, _ -> parseString(commands.slowRequests())),
                 json(GET, "compare", ROOT, _ -> parseString(commands.lastComparison())),

@@ -475,7 +475,7 @@ final class ComparisonLoop implements Loop, MemberComparison {
     private boolean isAboutDifference(Set<Long> members) {
         Set<Long> different = latest.stream().flatMap(result -> result.members().stream()).filter(member -> switch (member.verdict()) {
             case DIFFERS, LOST_KEYS, UNDECIDED -> true;
-            case AGREES, LISTS_OTHER_MEMBERS, HAS_OTHER_USERS, BEHIND, NOT_COMPARED, NO_ANSWER -> false;
+            case AGREES, LISTS_OTHER_MEMBERS, HAS_OTHER_USERS, BEHIND, NOT_COMPARED, NO_HASH, NO_ANSWER -> false;
         }).map(member -> member.member().id()).collect(Collectors.toSet());
         return !different.isEmpty() && members.containsAll(different);
     }

@@ -16,11 +16,14 @@ import io.tenon.api.loop.LoopRole;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
+import io.tenon.api.status.Problem;
+import io.tenon.api.status.ProblemSource;
 import io.tenon.spi.transport.LocalMember;
 import io.tenon.spi.transport.PeerBook;
 import io.tenon.spi.transport.PeerCalls;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -28,8 +31,8 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
 /** Runs the comparison that every member makes by itself, beside those of {@link CorruptionMonitor}, which the leader makes for etcd's flags. */
-@Component(service = {MemberComparison.class, MetricSource.class}, immediate = true)
-public final class ComparisonMonitor implements MemberComparison, MetricSource {
+@Component(service = {MemberComparison.class, MetricSource.class, ProblemSource.class}, immediate = true)
+public final class ComparisonMonitor implements MemberComparison, MetricSource, ProblemSource {
     private final ComparisonReporter reporter;
     private final ComparisonLoop loop;
     private final LoopHandle handle;
@@ -65,6 +68,11 @@ public final class ComparisonMonitor implements MemberComparison, MetricSource {
     @Override
     public void report(MetricSink sink) {
         reporter.report(sink);
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return reporter.problem().stream().toList();
     }
 
     @Deactivate

@@ -5,6 +5,7 @@ import io.tenon.api.comparison.ComparedMember;
 import io.tenon.api.comparison.ComparedMember.Verdict;
 import io.tenon.api.comparison.ComparisonResult;
 import io.tenon.api.metrics.MetricSink;
+import io.tenon.api.status.Problem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +68,13 @@ final class ComparisonReporter implements Consumer<ComparisonResult> {
         if (members.stream().anyMatch(member -> member.verdict() == Verdict.UNDECIDED)) {
             alarm.undecided(why);
         }
+    }
+
+    /** Present while this member is one of those that differ. The difference of another member is no reason to take a change of this one back. */
+    Optional<Problem> problem() {
+        return latest.filter(result -> differing.containsKey(result.self()))
+                .map(_ -> new Problem(Problem.Kind.DATA, "comparison",
+                        "the data of this member differ from those of others; the command compare says what to do"));
     }
 
     void report(MetricSink sink) {

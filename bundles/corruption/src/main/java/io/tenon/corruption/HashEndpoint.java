@@ -134,12 +134,17 @@ public final class HashEndpoint implements PeerEndpoint {
                     HashAnswer.write(response)));
         }
 
+        private PeerAnswer noHash(String reason) {
+            PeerAnswer answer = PeerAnswer.text(BAD_REQUEST, reason);
+            return new PeerAnswer(answer.status(), with(answer.headers(), TENON_VERSION, version.text()), answer.body());
+        }
+
         @Override
         public void refuse(Refusal refusal) {
             if (refusal.equals(Refusals.FUTURE_REVISION)) {
-                reply.accept(PeerAnswer.text(BAD_REQUEST, "mvcc: required revision is a future revision"));
+                reply.accept(noHash("mvcc: required revision is a future revision"));
             } else if (refusal.equals(Refusals.COMPACTED)) {
-                reply.accept(PeerAnswer.text(BAD_REQUEST, "mvcc: required revision has been compacted"));
+                reply.accept(noHash("mvcc: required revision has been compacted"));
             } else {
                 reply.refuse(refusal);
             }

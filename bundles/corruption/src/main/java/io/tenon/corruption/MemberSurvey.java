@@ -133,8 +133,8 @@ final class MemberSurvey {
         }
         Question question = toAsk.getFirst();
         List<Question> more = toAsk.subList(1, toAsk.size());
-        if (question.request.path().equals(AuthEndpoint.PATH) && before.program().isEmpty()) {
-            askAt(peer, before, more, then); // A member of etcd, whose program is not known before it has told its version.
+        if (question.request.path().equals(AuthEndpoint.PATH) && (before.program().isEmpty() || before.hash().isEmpty())) {
+            askAt(peer, before, more, then); // A member of etcd, whose program is not known yet, or one that is not compared.
             return;
         }
         long startNanos = clock.getAsLong();

@@ -22,6 +22,8 @@ import java.util.stream.Collectors;
 record PeerReading(ClusterMember member, String program, Optional<HashAnswer> hash, Verdict otherwise, String memberList, String auth,
                    boolean hasMoreRevisions) {
     private static final int OK = 200;
+    /** For a revision that is compacted, or not reached yet. */
+    private static final int BAD_REQUEST = 400;
     private static final String FUTURE = "future revision";
 
     PeerReading(ClusterMember member, String program, Optional<HashAnswer> hash, Verdict otherwise, String memberList, String auth) {
@@ -37,7 +39,8 @@ record PeerReading(ClusterMember member, String program, Optional<HashAnswer> ha
         String text = answer.body().toStringUtf8();
         String tenonVersion = answer.header(HashEndpoint.TENON_VERSION);
         Optional<HashAnswer> hash = answer.status() == OK ? Optional.of(HashAnswer.read(text)) : Optional.empty();
-        Verdict otherwise = text.contains(FUTURE) ? Verdict.BEHIND : Verdict.NOT_COMPARED;
+        Verdict otherwise = answer.status() != OK && answer.status() != BAD_REQUEST ? Verdict.NO_HASH
+                : text.contains(FUTURE) ? Verdict.BEHIND : Verdict.NOT_COMPARED;
         return new PeerReading(member, tenonVersion.isEmpty() ? "" : tenon(tenonVersion), hash, otherwise, "", "");
     }
 
@@ -49,9 +52,9 @@ record PeerReading(ClusterMember member, String program, Optional<HashAnswer> ha
         return program.startsWith("etcd ");
     }
 
-    /** With the answer of {@code /version}, which tells the program unless it is known. */
+    /** With the answer of {@code /version}. Both programs give the same one, so only the endpoint of the hashes tells them apart. */
     PeerReading withVersion(PeerAnswer answer) {
-        if (!program.isEmpty() || answer.status() != OK) {
+        if (!program.isEmpty() || otherwise == Verdict.NO_HASH || answer.status() != OK) {
             return this;
         }
         return new PeerReading(member, "etcd " + JsonFields.parse(answer.body().toStringUtf8()).text("etcdserver"), hash, otherwise, memberList, auth);

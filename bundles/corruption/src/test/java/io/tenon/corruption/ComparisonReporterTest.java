@@ -10,6 +10,7 @@ import io.tenon.api.comparison.ComparisonResult.Finding;
 import io.tenon.api.config.Compat;
 import io.tenon.api.metrics.Histogram;
 import io.tenon.api.metrics.MetricSink;
+import io.tenon.api.status.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +57,15 @@ class ComparisonReporterTest {
                 "tenon_member_differs_since_revision 7 member=2 name=m2", "tenon_member_differs_since_seconds 99 member=2 name=m2"), metrics(reporter));
         reporter.accept(result(Verdict.AGREES));
         assertEquals(List.of("tenon_member_differs 0 member=1 name=m1", "tenon_member_differs 0 member=2 name=m2"), metrics(reporter));
+    }
+
+    @Test
+    void onlyTheMemberThatDiffersHasAProblem() {
+        ComparisonReporter reporter = new ComparisonReporter(Optional.empty());
+        reporter.accept(result(Verdict.DIFFERS));
+        assertEquals(Optional.empty(), reporter.problem());
+        reporter.accept(new ComparisonResult(8, Instant.EPOCH, 2, Finding.MAJORITY, result(Verdict.DIFFERS).members()));
+        assertEquals(Optional.of(Problem.Kind.DATA), reporter.problem().map(Problem::kind));
     }
 
     private static ComparisonResult result(Verdict ofSecond) {

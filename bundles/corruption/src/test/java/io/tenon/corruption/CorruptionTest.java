@@ -14,6 +14,7 @@ import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.HashKVResponse;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,13 +55,21 @@ class CorruptionTest {
         assertEquals("{\"header\":{\"revision\":9},\"hash\":1,\"compact_revision\":3,\"hash_revision\":9}", ask(get("{}")).body().toStringUtf8());
     }
 
+    /** Without the header, the asking member would take this one for etcd. */
+    private static void assertRefusedAsTenon(String text, PeerAnswer answer) {
+        PeerAnswer ofEtcd = PeerAnswer.text(400, text);
+        Map<String, String> headers = new HashMap<>(ofEtcd.headers());
+        headers.put("X-Tenon-Version", "0.1.0");
+        assertEquals(new PeerAnswer(400, headers, ofEtcd.body()), answer);
+    }
+
     @Test
     void invalidRequestsAreRefusedLikeEtcd() {
         assertEquals(PeerAnswer.text(400, "error unmarshalling request"), ask(get("")));
         member.answers.add(Refusals.FUTURE_REVISION);
-        assertEquals(PeerAnswer.text(400, "mvcc: required revision is a future revision"), ask(get("{\"revision\":999}")));
+        assertRefusedAsTenon("mvcc: required revision is a future revision", ask(get("{\"revision\":999}")));
         member.answers.add(Refusals.COMPACTED);
-        assertEquals(PeerAnswer.text(400, "mvcc: required revision has been compacted"), ask(get("{\"revision\":1}")));
+        assertRefusedAsTenon("mvcc: required revision has been compacted", ask(get("{\"revision\":1}")));
         PeerAnswer post = ask(new PeerRequest("POST", "/members/hashkv", "", Map.of("X-Etcd-Cluster-ID", "1"), ByteString.EMPTY));
         assertEquals(405, post.status());
         assertEquals("GET", post.header("Allow"));

@@ -79,11 +79,6 @@ class HttpApiTest {
             faults.add(kind + " " + failure.getMessage());
             return Optional.empty();
         }
-
-        @Override
-        public List<String> warnings() {
-            return List.of();
-        }
     });
 
     private HttpApiLimits limits(int maxBodyBytes) {

@@ -6,6 +6,8 @@ import io.tenon.api.Slot;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
+import io.tenon.api.status.Problem;
+import io.tenon.api.status.ProblemSource;
 import io.tenon.membership.rules.MemberChange;
 import io.tenon.membership.rules.MemberRounds;
 import io.tenon.membership.rules.Notice;
@@ -15,6 +17,7 @@ import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerEndpoint;
 import io.tenon.spi.transport.PeerRequest;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
@@ -26,8 +29,8 @@ import org.osgi.service.component.annotations.Reference;
  * Runs the rounds of a member. It is there before the peer port opens, so that this process never looks like one without the bundle. Without
  * {@code --tenon-peers} it does look like one.
  */
-@Component(service = {PeerEndpoint.class, MetricSource.class, MemberComponent.class}, immediate = true)
-public final class MemberComponent extends StateEndpoint implements MetricSource {
+@Component(service = {PeerEndpoint.class, MetricSource.class, ProblemSource.class, MemberComponent.class}, immediate = true)
+public final class MemberComponent extends StateEndpoint implements MetricSource, ProblemSource {
     private static final int NOT_FOUND = 404;
 
     private final KernelMember member;
@@ -70,6 +73,13 @@ public final class MemberComponent extends StateEndpoint implements MetricSource
                         "change", kind.name().toLowerCase(Locale.ROOT));
             }
         }
+    }
+
+    @Override
+    public List<Problem> problems() {
+        Optional<String> reason = host.filter(RulesHost::hasFailed).map(_ -> "its rules have failed; the log says why")
+                .or(() -> rounds.map(MemberRounds::notice).filter(Notice::needsOperator).map(Notice::text));
+        return reason.map(text -> new Problem(Problem.Kind.MISSING, "membership", "membership needs an operator: " + text)).stream().toList();
     }
 
     @Deactivate

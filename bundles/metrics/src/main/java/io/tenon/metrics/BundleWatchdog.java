@@ -3,6 +3,8 @@ package io.tenon.metrics;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.status.BundleFaults;
+import io.tenon.api.status.Problem;
+import io.tenon.api.status.ProblemSource;
 import io.tenon.metrics.ThreadWatch.ThreadSample;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -23,8 +25,8 @@ import org.osgi.util.tracker.BundleTracker;
  * Names the added bundle that has caused a fault (ADR 91). It receives the reports of {@link BundleFaults}, and samples threads for {@link ThreadWatch}. It has
  * a thread only while an added bundle runs, or has left a thread behind. Thread-safe; a report never waits for a sample.
  */
-@Component(service = {BundleFaults.Recorder.class, MetricSource.class}, immediate = true)
-public final class BundleWatchdog implements BundleFaults.Recorder, MetricSource {
+@Component(service = {ProblemSource.class, MetricSource.class}, immediate = true)
+public final class BundleWatchdog implements BundleFaults.Recorder, ProblemSource, MetricSource {
     /** Framework property for tests: a blocked or leaked thread is reported after at most so many milliseconds. */
     private static final String MAX_TIMEOUT_PROPERTY = "tenon.watchdog.millis";
     /** How often all threads of the node are sampled. Suspects are sampled more often. */
@@ -134,8 +136,8 @@ public final class BundleWatchdog implements BundleFaults.Recorder, MetricSource
     }
 
     @Override
-    public synchronized List<String> warnings() {
-        return log.warnings(watch.faults());
+    public synchronized List<Problem> problems() {
+        return log.problems(watch.faults());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.tenon.metrics;
 
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.status.BundleFaults.Kind;
+import io.tenon.api.status.Problem;
 import io.tenon.metrics.ThreadWatch.ThreadFault;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +30,11 @@ final class FaultLog {
     private record Series(String bundle, Kind kind) {
         String label() {
             return kind.name().toLowerCase(Locale.ROOT);
+        }
+
+        /** @param suffix of the subject */
+        Problem problem(String suffix, String text) {
+            return new Problem(Problem.Kind.FAULT, bundle + "/" + label() + suffix, text).ofBundle(bundle);
         }
     }
 
@@ -63,17 +69,19 @@ final class FaultLog {
         LOG.error("an added bundle has a fault bundle={} kind={}", series.bundle, series.label(), stack);
     }
 
-    /** Ends the warnings about a bundle that has stopped. Its counters stay. */
+    /** Ends the problems of a bundle that has stopped. Its counters stay. */
     synchronized void forget(String bundle) {
         sinceBundleStart.keySet().removeIf(series -> series.bundle.equals(bundle));
     }
 
-    synchronized List<String> warnings(List<ThreadFault> threads) {
-        List<String> lines = new ArrayList<>();
-        threads.forEach(fault -> lines.add(describe(fault) + frames(fault)));
-        sinceBundleStart.forEach((series, recent) -> lines.add("the bundle " + series.bundle + " has had " + recent.count
-                + (recent.count == 1 ? " fault" : " faults") + " of the kind " + series.label() + "; the latest: " + recent.lastText));
-        return lines;
+    /** One for each thread that is still blocked or leaked, and for each other kind of fault of each running bundle. */
+    synchronized List<Problem> problems(List<ThreadFault> threads) {
+        List<Problem> problems = new ArrayList<>();
+        threads.forEach(fault -> problems.add(
+                new Series(fault.bundle().name(), fault.kind()).problem("/" + fault.thread().id(), describe(fault) + frames(fault))));
+        sinceBundleStart.forEach((series, recent) -> problems.add(series.problem("", "the bundle " + series.bundle + " has had " + recent.count
+                + (recent.count == 1 ? " fault" : " faults") + " of the kind " + series.label() + "; the latest: " + recent.lastText)));
+        return problems;
     }
 
     private static String describe(ThreadFault fault) {

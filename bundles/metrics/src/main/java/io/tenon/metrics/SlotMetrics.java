@@ -10,17 +10,19 @@ import io.tenon.api.memory.HeapAccount;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.status.NodeStatus;
+import io.tenon.api.status.Problem;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.api.swap.EngineSwaps;
 import io.tenon.api.swap.SwapPhase;
 import io.tenon.api.swap.SwapProgress;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/** The metrics that follow from the configuration and the slots: versions, the role, feature gates, limits, and the swap of the storage engine. */
+/** The metrics that follow from the configuration and the slots: versions, the role, feature gates, limits, engine swaps, and problems. */
 @Component(service = MetricSource.class)
 public final class SlotMetrics implements MetricSource {
     private final NodeConfig config;
@@ -60,6 +62,15 @@ public final class SlotMetrics implements MetricSource {
         sink.counter("tenon_answers_refused_total", "Answers that found no memory in time, or were too large for it.",
                 answers.refusedCount() + answers.lists().refusedCount());
         swaps.progress().ifPresent(swap -> swap(sink, swap));
+        problems(sink, status.problems());
+    }
+
+    /** Every kind has a series, so that an alert can tell a healthy member from a lost metric. */
+    static void problems(MetricSink sink, List<Problem> problems) {
+        for (Problem.Kind kind : Problem.Kind.values()) {
+            sink.gauge("tenon_problems", "Problems of this member. The command diag describes them.",
+                    problems.stream().filter(problem -> problem.kind() == kind).count(), "kind", kind.name().toLowerCase(Locale.ROOT));
+        }
     }
 
     private static void consensus(MetricSink sink, Optional<ConsensusStatus> status) {

@@ -12,16 +12,36 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The chart's alert rules, as Prometheus evaluates them. The cases are in {@code chart/alert-tests.yaml}. */
+/** The alert rules of the chart and of the manual, as Prometheus evaluates them. The cases are in the folder {@code chart}. */
 class ChartAlertsIT {
     private final Object rules = Manifests.at(Manifests.render(List.of("monitoring.alertRules=true", "monitoring.alertLabels.team=storage"))
             .one("PrometheusRule"), "spec");
 
     @Test
     void alertsFireAsTheCasesExpect(@TempDir Path folder) throws IOException {
-        Packages.requirePrograms("promtool");
         Files.writeString(folder.resolve("rules.yaml"), new Gson().toJson(rules));
-        Path cases = Files.copy(Path.of("src/test/resources/chart/alert-tests.yaml"), folder.resolve("cases.yaml"));
+        assertCasesPass(folder, "alert-tests.yaml");
+    }
+
+    @Test
+    void alertsOfTheManualFireAsTheCasesExpect(@TempDir Path folder) throws IOException {
+        for (String page : List.of("production", "backup")) {
+            String manual = Files.readString(Path.of("../../docs/" + page + ".md"));
+            int start = manual.indexOf("groups:\n");
+            Files.writeString(folder.resolve(page + ".yaml"), manual.substring(start, manual.indexOf("```", start)));
+        }
+        assertCasesPass(folder, "manual-alert-tests.yaml");
+    }
+
+    @Test
+    void metricOfABundleThatIsLeftOutIsNotExpected() {
+        String without = Manifests.render(List.of("monitoring.alertRules=true", "extraBundles.names={-corruption}")).one("PrometheusRule").toString();
+        assertTrue(without.contains("pod) tenon_rollout_differences") && !without.contains("pod) tenon_member_differs"), without);
+    }
+
+    private static void assertCasesPass(Path folder, String file) throws IOException {
+        Packages.requirePrograms("promtool");
+        Path cases = Files.copy(Path.of("src/test/resources/chart", file), folder.resolve("cases.yaml"));
         CommandResult tested = CommandResult.of("promtool", "test", "rules", cases.toString());
         assertEquals(0, tested.exitCode(), tested.output());
     }

@@ -3,10 +3,13 @@ package io.tenon.runtime;
 import io.tenon.api.config.LiveFlags;
 import io.tenon.api.deploy.BundleChoices;
 import io.tenon.api.deploy.Deployments;
+import io.tenon.api.status.ProblemSource;
+import io.tenon.runtime.host.BundleProblems;
 import io.tenon.runtime.host.Kernel;
 import io.tenon.runtime.host.deploy.DeploymentService;
 import io.tenon.runtime.host.deploy.NodeFlags;
 import io.tenon.runtime.host.deploy.TrialVersions;
+import java.util.Hashtable;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -32,6 +35,7 @@ public final class RuntimeActivator implements BundleActivator {
         Kernel.register(bundles, LiveFlags.class, deployment.liveFlags());
         Kernel.register(bundles, Deployments.class, deployment);
         Kernel.register(bundles, BundleChoices.class, deployment);
+        bundles.registerService(ProblemSource.class, new BundleProblems(bundles, deployment, deployment), new Hashtable<>());
         kernel.start();
     }
 

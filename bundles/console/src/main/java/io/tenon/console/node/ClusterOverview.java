@@ -13,7 +13,8 @@ import io.tenon.api.comparison.ComparisonResult;
 import io.tenon.api.comparison.MemberComparison;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.maintenance.Maintenance;
-import io.tenon.api.status.Lack;
+import io.tenon.api.status.Problem;
+import io.tenon.api.status.Problem.Kind;
 import io.tenon.api.status.StatusBoard;
 import io.tenon.console.node.ClusterState.MemberState;
 import io.tenon.console.node.ClusterState.Role;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -45,7 +47,7 @@ public final class ClusterOverview {
     private final MemberProbes probes;
     private final AtomicBoolean awaitsComparison = new AtomicBoolean();
     private volatile Optional<ComparisonResult> comparison = Optional.empty();
-    private Optional<Overview> last = Optional.empty();
+    private Optional<Findings> last = Optional.empty();
     private long lastNanos;
 
     /** The slots that are asked. */
@@ -57,7 +59,11 @@ public final class ClusterOverview {
      * @param cluster   empty while this member cannot tell
      * @param differing ids of the members whose data differed in the last comparison
      */
-    record Overview(Optional<ClusterState> cluster, List<Problem> problems, List<String> differing) {
+    record Overview(Optional<ClusterState> cluster, List<OverviewNotice> problems, List<String> differing) {
+    }
+
+    /** @param own the member's list of problems */
+    private record Findings(Optional<ClusterState> cluster, List<Problem> own) {
     }
 
     /** What was read for one overview. */
@@ -70,25 +76,46 @@ public final class ClusterOverview {
         probes = new MemberProbes(services.peers);
     }
 
-    public synchronized Object read() throws InterruptedException {
+    /** The overview for a caller with the role root. */
+    public Object read() throws InterruptedException {
+        return overview(own -> own.stream().map(OverviewNotice::of).toList());
+    }
+
+    /** The overview for any other user. */
+    public Object readWithoutDetails() throws InterruptedException {
+        return overview(own -> own.isEmpty() ? List.of() : List.of(OverviewNotice.HIDDEN));
+    }
+
+    private Overview overview(Function<List<Problem>, List<OverviewNotice>> shown) throws InterruptedException {
+        Findings found = shared();
+        if (found.cluster.isEmpty()) {
+            return new Overview(Optional.empty(), shown.apply(found.own), List.of());
+        }
+        Optional<ComparisonResult> compared = comparison;
+        // The cluster's state has these too, with the commands that solve them.
+        var own = found.own.stream().filter(problem -> problem.kind() != Kind.ALARM)
+                .filter(problem -> problem.kind() != Kind.DATA || compared.filter(ComparisonResult::hasDifference).isEmpty()).toList();
+        return new Overview(found.cluster, OverviewNotice.of(found.cluster.get(), shown.apply(own), compared), differing());
+    }
+
+    private synchronized Findings shared() throws InterruptedException {
         if (last.isEmpty() || System.nanoTime() - lastNanos > SHARED_FOR.toNanos()) {
-            last = Optional.of(overview());
+            last = Optional.of(find());
             lastNanos = System.nanoTime();
         }
         return last.get();
     }
 
-    private Overview overview() throws InterruptedException {
+    private Findings find() throws InterruptedException {
         askForComparison();
         try {
-            ClusterState cluster = cluster();
-            return new Overview(Optional.of(cluster), Problem.of(cluster, services.board.lacks(), comparison), differing());
+            return new Findings(Optional.of(cluster()), services.board.problems());
         } catch (RefusedException | NodeTimeoutException unanswered) {
-            List<Lack> lacks = services.board.lacks();
-            if (lacks.isEmpty()) {
+            var own = services.board.problems();
+            if (own.isEmpty()) {
                 throw unanswered;
             }
-            return new Overview(Optional.empty(), lacks.stream().map(Problem::of).toList(), List.of());
+            return new Findings(Optional.empty(), own);
         }
     }
 

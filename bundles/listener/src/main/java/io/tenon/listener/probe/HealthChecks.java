@@ -13,7 +13,6 @@ import io.tenon.api.maintenance.LocalHealth;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.status.Lack;
-import io.tenon.api.status.Probes;
 import io.tenon.listener.http.HttpHandlers;
 import io.tenon.wire.etcdserverpb.AlarmMember;
 import io.tenon.wire.etcdserverpb.AlarmType;
@@ -23,10 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -42,8 +39,8 @@ import org.osgi.service.component.annotations.ReferencePolicy;
  * The health checks of a node. No check writes a log entry, and only the linearizable read needs another member: a liveness probe
  * that failed without a quorum would get healthy members restarted during a partition.
  */
-@Component(service = {HealthChecks.class, Probes.class, MetricSource.class}, immediate = true)
-public final class HealthChecks implements Probes, MetricSource {
+@Component(service = {HealthChecks.class, MetricSource.class}, immediate = true)
+public final class HealthChecks implements MetricSource {
     /** The check that etcd lacks. */
     static final String PROGRESS = "progress";
 
@@ -148,15 +145,6 @@ public final class HealthChecks implements Probes, MetricSource {
         if (count > 0) {
             sink.counter("etcd_server_healthchecks_total", "Checks of /livez and /readyz.", count, "name", key.name, "status", status, "type", key.type);
         }
-    }
-
-    @Override
-    public CompletionStage<Optional<String>> failure(String path) {
-        if (path.equals("/health")) {
-            return health(Set.of(), Read.LINEARIZABLE, Runnable::run);
-        }
-        return new TreeMap<>(byPath.get(path)).values().stream().map(check -> check.apply(Runnable::run))
-                .reduce((first, second) -> first.thenCombine(second, (one, other) -> one.or(() -> other))).orElseThrow();
     }
 
     /**

@@ -8,7 +8,6 @@ import io.tenon.api.config.Flags;
 import io.tenon.api.consensus.Stall;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.status.Lack;
-import io.tenon.api.status.Probes;
 import io.tenon.listener.ClientPorts;
 import io.tenon.listener.PortSettings;
 import io.tenon.wire.etcdserverpb.AlarmType;
@@ -87,16 +86,6 @@ class HealthHandlersTest {
                 get("/health"));
         checks.onServing();
         assertEquals(OK + "ok\n", get("/readyz"));
-    }
-
-    @Test
-    void serviceAgreesWithThePaths() throws Exception {
-        for (List<AlarmType> alarms : List.of(List.<AlarmType>of(), List.of(AlarmType.NOSPACE), List.of(AlarmType.CORRUPT))) {
-            node.alarms = alarms;
-            for (String path : Probes.PATHS) {
-                assertEquals(send("GET", path).statusCode() == 200, checks.failure(path).toCompletableFuture().get().isEmpty(), path + alarms);
-            }
-        }
     }
 
     @Test

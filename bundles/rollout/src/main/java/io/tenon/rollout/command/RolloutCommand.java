@@ -20,8 +20,6 @@ import io.tenon.rollout.record.PeerView.Presence;
 import io.tenon.rollout.record.Rollout;
 import io.tenon.rollout.record.RolloutView;
 import io.tenon.rollout.record.TrialReport;
-import io.tenon.rollout.report.MemberDifferences;
-import io.tenon.rollout.report.MemberDifferences.SubjectDifference;
 import io.tenon.rollout.report.RolloutRow;
 import io.tenon.rollout.report.RowJson;
 import io.tenon.rollout.rules.RolloutPlan;
@@ -67,7 +65,6 @@ import org.osgi.service.component.annotations.Reference;
     "tenon.command.usage=--pause stops after the first member that changes, until rollout continue or rollout cancel."})
 public final class RolloutCommand {
     private static final Duration FOLLOW_TIMEOUT = Duration.ofMinutes(2);
-    private static final int MAX_WARNINGS = 20;
     private static final String HIDDEN = "********";
 
     private final Rollouts rollouts;
@@ -270,13 +267,5 @@ public final class RolloutCommand {
         } catch (IllegalArgumentException malformed) {
             return Form.of(words.getFirst()).map(form -> List.of(form.word(), HIDDEN)).orElse(List.of(HIDDEN));
         }
-    }
-
-    /** The lines for {@code diag}. Never blocks. */
-    public List<String> warnings() {
-        List<SubjectDifference> differences = MemberDifferences.of(rollouts.view());
-        Stream<String> rest = differences.size() > MAX_WARNINGS
-                ? Stream.of("'rollout status' lists all " + differences.size() + " differences") : Stream.empty();
-        return Stream.concat(differences.stream().limit(MAX_WARNINGS).map(one -> RolloutAnswers.row("members differ in " + one.text())), rest).toList();
     }
 }

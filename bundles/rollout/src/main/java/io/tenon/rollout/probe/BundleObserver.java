@@ -2,7 +2,6 @@ package io.tenon.rollout.probe;
 
 import io.tenon.api.deploy.BundleName;
 import io.tenon.api.status.BundleFaults;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,10 +55,5 @@ final class BundleObserver implements SynchronousBundleListener, BundleFaults.Re
                     + (kind == BundleFaults.Kind.EXCEPTION ? failure.toString() : failure.getMessage())));
         }
         return Optional.empty();
-    }
-
-    @Override
-    public List<String> warnings() {
-        return List.of();
     }
 }

@@ -2,6 +2,8 @@ package io.tenon.rollout.report;
 
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
+import io.tenon.api.status.Problem;
+import io.tenon.api.status.ProblemSource;
 import io.tenon.rollout.Rollouts;
 import io.tenon.rollout.record.Rollout;
 import io.tenon.rollout.record.RolloutView;
@@ -11,13 +13,19 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** The metrics of rollouts, from the last known state of the cluster. Thread-safe. */
-@Component(service = MetricSource.class)
-public final class RolloutMetrics implements MetricSource {
+@Component(service = {MetricSource.class, ProblemSource.class})
+public final class RolloutMetrics implements MetricSource, ProblemSource {
     private final Rollouts rollouts;
 
     @Activate
     public RolloutMetrics(@Reference Rollouts rollouts) {
         this.rollouts = rollouts;
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return MemberDifferences.of(rollouts.view()).stream().map(difference -> new Problem(Problem.Kind.CONFIGURATION,
+                "difference/" + difference.subject().key(), "members differ in " + difference.text().replaceAll("[\t\r\n]", " "))).toList();
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.tenon.rollout.record.MemberCheck;
 import io.tenon.rollout.record.PeerView.Presence;
 import io.tenon.rollout.record.Rollout;
 import io.tenon.rollout.report.FakeRollouts;
+import io.tenon.rollout.report.RolloutMetrics;
 import io.tenon.rollout.report.RolloutRow;
 import io.tenon.servers.JarSigning;
 import java.io.IOException;
@@ -416,7 +417,8 @@ class RolloutCommandTest {
         cluster.setValues(ChoiceSubject.ENGINE, "bolt", "mv\tstore\nm9", "bolt");
         assertTrue(run("status").startsWith("Differences:\n  storage engine: bolt on m1, m3; mv store m9 on m2\n"));
         assertTrue(run("status --all").endsWith("SUBJECT\tm1\tm2\tm3\nengine\tbolt\tmv store m9\tbolt"));
-        assertEquals(List.of("members differ in storage engine: bolt on m1, m3; mv store m9 on m2"), command.warnings());
+        assertEquals(List.of(new Problem(Problem.Kind.CONFIGURATION, "difference/engine",
+                "members differ in storage engine: bolt on m1, m3; mv store m9 on m2")), new RolloutMetrics(cluster).problems());
         cluster.setValues(ChoiceSubject.ENGINE, "x".repeat(100), "a", "b");
         assertTrue(run("status --all").endsWith("\nengine\t" + "x".repeat(32) + "...\ta\tb"));
     }

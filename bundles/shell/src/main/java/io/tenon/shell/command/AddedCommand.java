@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
  *       command that has failed. For {@code detach}, see {@link StopConsent#detach}
  *   <li>{@code List<String> candidates(List<String> before)} completes a line. A candidate such as {@code *.jar} stands for the files with that ending
  *   <li>{@code List<String> withoutSecrets(List<String> words)} returns the words as an audit log may show them
- *   <li>{@code List<String> warnings()} returns lines for {@code diag}, and never blocks
  * </ul>
  */
 public final class AddedCommand extends Command {
@@ -81,16 +80,10 @@ public final class AddedCommand extends Command {
         return ask("withoutSecrets", words);
     }
 
-    @Override
-    List<String> warnings() {
-        return ask("warnings");
-    }
-
     /** A fault of the other bundle must not end the session, so it leaves the result empty. */
-    private List<String> ask(String method, Object... lists) {
+    private List<String> ask(String method, List<String> words) {
         try {
-            Class<?>[] types = Stream.of(lists).map(_ -> List.class).toArray(Class<?>[]::new);
-            return ((List<?>) service.getClass().getMethod(method, types).invoke(service, lists)).stream().map(String::valueOf).toList();
+            return ((List<?>) service.getClass().getMethod(method, List.class).invoke(service, words)).stream().map(String::valueOf).toList();
         } catch (ReflectiveOperationException | RuntimeException failure) {
             LOG.warn("a command of another bundle has failed command={} method={}", name, method, failure);
             return List.of();

@@ -53,11 +53,6 @@ final class BundleInfo {
         };
     }
 
-    /** A fragment is part of another bundle and never starts. */
-    static boolean isFragment(Bundle bundle) {
-        return bundle.getHeaders().get("Fragment-Host") != null;
-    }
-
     /** The folder in the image that its jar came from. */
     static String folder(Bundle bundle) {
         String location = bundle.getLocation();

@@ -99,9 +99,4 @@ public abstract class Command implements Function {
     List<String> withoutSecrets(List<String> words) {
         return words;
     }
-
-    /** Lines for {@code diag}. Never blocks. */
-    List<String> warnings() {
-        return List.of();
-    }
 }

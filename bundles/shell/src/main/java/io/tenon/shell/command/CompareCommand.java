@@ -150,6 +150,7 @@ public final class CompareCommand extends Command {
             case HAS_OTHER_USERS -> "has other users or roles";
             case BEHIND -> "not compared, it has been behind";
             case NOT_COMPARED -> "not compared, it has another compaction";
+            case NO_HASH -> "not compared, it serves no hashes; start its bundle corruption";
             case NO_ANSWER -> "does not answer";
         };
         return member.difference().map(since -> verdict + " since revision " + since.revision() + " (" + clock(since.time(), zone, now) + ")").orElse(verdict);

@@ -49,7 +49,8 @@ class FullStoreIT {
             client.refused(RESOURCE_EXHAUSTED, NO_SPACE, "KV/Txn", TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder()
                     .setRequestPut(EtcdClient.putOf("tiny", bytes("1")))).build());
             assertTrue(client.get("fill/0").getCount() == 1, "reads are served");
-            assertTrue(server.shell().run("diag").output().contains("Warning: the alarm NOSPACE is raised"));
+            String diag = server.shell().run("diag").output();
+            assertTrue(diag.startsWith("Warning: the alarm NOSPACE is raised") && diag.contains("alarm disarm"), diag);
 
             client.ok("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(bytes("fill/")).setRangeEnd(bytes("fill0")).build());
             client.compact(revision + 1);

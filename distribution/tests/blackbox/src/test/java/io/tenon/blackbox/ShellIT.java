@@ -192,6 +192,9 @@ class ShellIT {
         String missing = ok("diag");
         assertTrue(missing.contains("the lease service") && missing.lines().anyMatch(line -> line.matches("lease +- +the bundle is stopped")), missing);
         assertTrue(ok("diag --json").contains("{\"missing\":\"io.tenon.lease\",\"whoWaits\":null,\"reason\":\"the bundle is stopped\",\"name\":\"lease\"}"));
+        assertTrue(ok("diag lease").contains("lease does not run: "));
+        assertEquals("top runs, and has no problem\n", ok("diag top"));
+        assertTrue(refused("diag leese").contains("there is no bundle leese"));
         ok("start lease");
         Await.value("the lease service", () -> ok("diag"), "nothing is missing\n"::equals);
     }

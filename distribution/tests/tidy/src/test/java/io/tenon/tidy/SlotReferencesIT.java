@@ -21,7 +21,7 @@ class SlotReferencesIT {
     private static final String CONFIG = "io.tenon.api.config.NodeConfig";
     /** Any number of bundles register these, and the caller uses all of them. */
     private static final Set<String> COLLECTED = Set.of("io.tenon.api.metrics.MetricSource", "io.tenon.spi.console.PageSource",
-            "io.tenon.api.status.Lack", "io.tenon.api.status.BundleFaults$Recorder");
+            "io.tenon.api.status.Lack");
 
     @Test
     void shellAndConsoleReferToContractsOnlyThroughSlots() throws IOException {

@@ -32,6 +32,8 @@ public record ComparedMember(ClusterMember member, String program, Optional<Data
         BEHIND,
         /** It has no hash that fits, because it had applied another compaction. */
         NOT_COMPARED,
+        /** It answers, and serves no hashes, as a member of Tenon without the bundle {@code corruption}. */
+        NO_HASH,
         /** It could not be reached. */
         NO_ANSWER;
 

@@ -17,7 +17,7 @@ public final class BundleFaults {
     /** The kinds of faults. An {@link Error} counts as an exception. The recorder finds the last two kinds by itself. */
     public enum Kind { EXCEPTION, NO_ANSWER, SECOND_ANSWER, BLOCKED_THREAD, LEAKED_THREAD }
 
-    /** Attributes faults to the added bundles of one member. It is also registered as a service, for the readers of its warnings. Thread-safe. */
+    /** Attributes faults to the added bundles of one member. Thread-safe. */
     public interface Recorder {
         /**
          * Records a fault of an added bundle, and returns the bundle's name. The result is empty for any other fault.
@@ -25,9 +25,6 @@ public final class BundleFaults {
          * @param service the class of the faulty service; if it is empty, the stack of the failure decides
          */
         Optional<String> record(Kind kind, Optional<Class<?>> service, Throwable failure);
-
-        /** One line for each kind of fault of each running bundle, and for each thread that is still blocked or leaked. */
-        List<String> warnings();
     }
 
     private BundleFaults() {

@@ -19,6 +19,8 @@ public record Problem(Kind kind, String subject, String text, Optional<String> b
         ALARM,
         /** A part that the member needs is missing or stalled. */
         MISSING,
+        /** The member's data differ from those of other members. */
+        DATA,
         /** A disk is full, or nearly so. */
         DISK,
         /** The state nears its part of the heap. */

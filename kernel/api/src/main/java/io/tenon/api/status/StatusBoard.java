@@ -17,13 +17,13 @@ public interface StatusBoard {
 
     /**
      * All problems of this member: the kernel's, which include {@link #lacks}, and those of each {@link ProblemSource}. The member is healthy if the list is
-     * empty. A source that throws is itself a problem. Thread-safe; it waits for no loop, but takes milliseconds, so no loop may call it.
+     * empty. A source that throws is itself a problem. Thread-safe; it waits for no loop, but up to 3 s for an added bundle, so no loop may call it.
      */
     default List<Problem> problems() {
         return List.of();
     }
 
-    /** The first attempts whose outcome is not known yet, from each {@link ProblemSource#pending}. Thread-safe; never blocks. */
+    /** The first attempts whose outcome is not known yet, from each {@link ProblemSource#pending}. It may take as long as {@link #problems}. */
     default List<String> pending() {
         return List.of();
     }

@@ -1,73 +1,116 @@
 package io.tenon.runtime.host;
 
 import io.tenon.api.deploy.BundleName;
+import io.tenon.api.status.BundleFaults;
 import io.tenon.api.status.Lack;
 import io.tenon.api.status.Problem;
 import io.tenon.api.status.ProblemSource;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Filter;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
 import org.osgi.util.tracker.ServiceTracker;
 
-/** Collects what bundles report as services: each {@link ProblemSource}, and each {@link Lack} that keeps the client ports closed. Thread-safe. */
+/**
+ * Collects what bundles report as services: each {@link ProblemSource}, and each {@link Lack} that keeps the client ports closed. A source that fails is itself
+ * a problem, because the member would otherwise seem healthy. Thread-safe.
+ */
 final class ProblemSources {
-    private final ServiceTracker<ProblemSource, ProblemSource> sources;
-    private final ServiceTracker<Lack, Lack> delays;
+    /** Prometheus gives a whole scrape 10 s by default. */
+    private static final Duration ADDED_SOURCE_TIMEOUT = Duration.ofSeconds(3);
 
-    /** The service of a bundle. Its mistakes do not reach the readers of the list. */
-    record Source(Supplier<Optional<String>> bundle, ProblemSource service) {
-        /** A failure of the source is a problem, because the member would otherwise seem healthy without the source's problems. */
-        List<Problem> problems() {
-            List<Problem> problems;
+    private final ServiceTracker<Object, Source> sources;
+
+    /** The answer of one source. Each problem names a bundle. */
+    record Reading(List<Problem> problems, Optional<String> pending) {
+        static Reading of(String bundle, ProblemSource source) {
             try {
-                problems = List.copyOf(service.problems());
-                var _ = service.pending().isPresent();
+                return new Reading(source.problems().stream().map(problem -> problem.ofBundle(problem.bundle().orElse(bundle))).toList(),
+                        source.pending().map(String::strip));
             } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError failure) {
-                String name = bundle.get().orElse("unknown");
-                problems = List.of(new Problem(Problem.Kind.FAULT, name + "/problems", "the bundle " + name + " cannot report its problems: " + failure));
+                return failed(bundle, failure.toString());
             }
-            return problems.stream().map(problem -> problem.bundle().or(bundle).map(problem::ofBundle).orElse(problem)).toList();
         }
 
-        Stream<String> pending() {
-            try {
-                return service.pending().stream();
-            } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError reportedAsProblem) {
-                return Stream.empty();
+        static Reading failed(String bundle, String reason) {
+            var problem = new Problem(Problem.Kind.FAULT, bundle + "/problems", "the bundle " + bundle + " cannot report its problems: " + reason);
+            return new Reading(List.of(problem.ofBundle(bundle)), Optional.empty());
+        }
+    }
+
+    /** The service of one bundle. */
+    interface Source {
+        /** Begins a reading. The result waits for it, and throws nothing. */
+        Supplier<Reading> begin();
+    }
+
+    /** Reads the source of an added bundle on another thread. If it blocked its callers, a few scrapes would take the threads of the probes. */
+    static final class AddedSource implements Source {
+        private final String bundle;
+        private final ProblemSource service;
+        private final Duration timeout;
+        private CompletableFuture<Reading> call = CompletableFuture.completedFuture(new Reading(List.of(), Optional.empty()));
+        private CompletableFuture<Reading> answer = call;
+
+        AddedSource(String bundle, ProblemSource service, Duration timeout) {
+            this.bundle = bundle;
+            this.service = service;
+            this.timeout = timeout;
+        }
+
+        /** Callers share a call that is under way, so a source that never returns costs one thread and one timeout. */
+        @Override
+        public synchronized Supplier<Reading> begin() {
+            if (call.isDone()) {
+                call = CompletableFuture.supplyAsync(() -> Reading.of(bundle, service), Thread.ofPlatform().daemon().name("tenon-problems")::start);
+                answer = call.exceptionally(failure -> Reading.failed(bundle, String.valueOf(failure.getCause())))
+                        .completeOnTimeout(Reading.failed(bundle, "it does not answer"), timeout.toNanos(), TimeUnit.NANOSECONDS);
             }
+            return answer::join;
         }
     }
 
     /** The framework ends the tracking when the kernel's bundle stops. */
     ProblemSources(BundleContext bundles) {
-        sources = new ServiceTracker<>(bundles, ProblemSource.class, null);
-        delays = new ServiceTracker<>(bundles, Lack.class, null);
+        sources = new ServiceTracker<>(bundles, filter(), null) {
+            @Override
+            public Source addingService(ServiceReference<Object> reference) {
+                // A service that is unregistered meanwhile has no bundle, and one that cannot be created is null.
+                return Optional.ofNullable(reference.getBundle())
+                        .flatMap(bundle -> Optional.ofNullable(bundles.getService(reference)).map(service -> source(bundle, service))).orElse(null);
+            }
+        };
         sources.open();
-        delays.open();
     }
 
-    List<Problem> problems() {
-        List<Problem> problems = new ArrayList<>();
-        delays.getTracked().forEach((reference, lack) -> problems.addAll(
-                new Source(() -> name(reference.getBundle()), () -> List.of(Problem.of(Problem.Kind.MISSING, lack))).problems()));
-        all().forEach(source -> problems.addAll(source.problems()));
-        return problems;
+    private static Filter filter() {
+        try {
+            return FrameworkUtil.createFilter("(|(objectClass=" + ProblemSource.class.getName() + ")(objectClass=" + Lack.class.getName() + "))");
+        } catch (InvalidSyntaxException bug) {
+            throw new IllegalStateException(bug);
+        }
     }
 
-    List<String> pending() {
-        return all().flatMap(Source::pending).toList();
+    private static Source source(Bundle bundle, Object service) {
+        String name = BundleName.of(bundle.getHeaders("")::get, bundle.getLocation()).text();
+        if (service instanceof Lack lack) {
+            return () -> () -> Reading.of(name, () -> List.of(Problem.of(Problem.Kind.MISSING, lack)));
+        }
+        var source = (ProblemSource) service;
+        return BundleFaults.isAdded(bundle.getLocation()) ? new AddedSource(name, source, ADDED_SOURCE_TIMEOUT) : () -> () -> Reading.of(name, source);
     }
 
-    private Stream<Source> all() {
-        return sources.getTracked().entrySet().stream().map(entry -> new Source(() -> name(entry.getKey().getBundle()), entry.getValue()));
-    }
-
-    /** A service that is unregistered meanwhile has no bundle. */
-    private static Optional<String> name(Bundle provider) {
-        return Optional.ofNullable(provider).map(bundle -> BundleName.of(bundle.getHeaders("")::get, bundle.getLocation()).text());
+    /** In the order in which the services were registered. */
+    Stream<Reading> read() {
+        return sources.getTracked().values().stream().map(Source::begin).toList().stream().map(Supplier::get);
     }
 }

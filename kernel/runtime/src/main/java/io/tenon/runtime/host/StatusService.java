@@ -76,7 +76,9 @@ final class StatusService implements StatusBoard {
         List<Problem> problems = new ArrayList<>();
         lacks().forEach(lack -> problems.add(Problem.of(space.filter(lack::equals).isPresent() ? Problem.Kind.DISK : Problem.Kind.MISSING, lack)));
         parts.ifPresent(now -> problems.addAll(MemberProblems.of(now, folders())));
-        problems.addAll(sources.problems());
+        services.slots().cluster().versionHold().ifPresent(hold -> problems.add(
+                new Problem(Problem.Kind.CONFIGURATION, "version", "the member holds the cluster's version back: " + hold)));
+        sources.read().forEach(reading -> problems.addAll(reading.problems()));
         return List.copyOf(problems);
     }
 
@@ -87,7 +89,7 @@ final class StatusService implements StatusBoard {
 
     @Override
     public List<String> pending() {
-        return sources.pending();
+        return sources.read().flatMap(reading -> reading.pending().stream()).toList();
     }
 
     private NodeStatus.Running running(NodeState.Running now) {

@@ -36,7 +36,7 @@ class SamplesIT {
             awaitShell(node, "to now (revision 6)", "backup verify", "backup");
             check("docs/backup.md", "Turning it on");
             check("docs/engines.md", "On one member");
-            check("docs/shell.md", "`diag`: what is missing");
+            check("docs/shell.md", "`diag`: the member's problems");
         }
     }
 

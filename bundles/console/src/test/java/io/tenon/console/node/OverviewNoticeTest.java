@@ -2,13 +2,14 @@ package io.tenon.console.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.tenon.api.status.Problem;
 import io.tenon.console.node.ClusterState.MemberState;
 import io.tenon.console.node.ClusterState.Role;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class ProblemTest {
+class OverviewNoticeTest {
 
     private static MemberState up(String name, long behind, long inUseBytes) {
         return new MemberState("1", name, false, Role.LEADER, "", "", Optional.empty(), Optional.of(behind), Optional.empty(), Optional.of(inUseBytes),
@@ -22,12 +23,20 @@ class ProblemTest {
 
     private static List<String> problems(MemberState... members) {
         var cluster = new ClusterState("c", Optional.empty(), 2, 77, Optional.of(1_000L), List.of(members), List.of());
-        return Problem.of(cluster, List.of(), Optional.empty()).stream().map(problem -> problem.text() + " " + problem.command()).toList();
+        return OverviewNotice.of(cluster, List.of(), Optional.empty()).stream().map(problem -> problem.text() + " " + problem.command()).toList();
     }
 
     @Test
     void healthyClusterHasNone() {
         assertEquals(List.of(), problems(up("m1", 300, 799)));
+    }
+
+    @Test
+    void problemOfTheMemberIsShown() {
+        var cluster = new ClusterState("c", Optional.empty(), 2, 77, Optional.empty(), List.of(up("m1", 0, 0)), List.of());
+        var own = List.of(OverviewNotice.of(new Problem(Problem.Kind.BACKUP, "upload", "the backup cannot upload")));
+        assertEquals(List.of(new OverviewNotice(OverviewNotice.Severity.WARNING, "The backup cannot upload.", "", "backups")),
+                OverviewNotice.of(cluster, own, Optional.empty()));
     }
 
     @Test

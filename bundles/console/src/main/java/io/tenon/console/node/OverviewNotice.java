@@ -1,7 +1,7 @@
 package io.tenon.console.node;
 
 import io.tenon.api.comparison.ComparisonResult;
-import io.tenon.api.status.Lack;
+import io.tenon.api.status.Problem;
 import io.tenon.console.node.ClusterState.MemberState;
 import io.tenon.console.node.ClusterState.Role;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * @param command does it; empty if there is none
  * @param page    of the console that helps; empty if there is none
  */
-record Problem(Severity severity, String text, String command, String page) {
+record OverviewNotice(Severity severity, String text, String command, String page) {
     private static final double NEARLY_FULL = 0.8;
     /** A loaded member is some hundred entries behind at any moment. */
     private static final long FAR_BEHIND = 5_000;
@@ -25,39 +25,58 @@ record Problem(Severity severity, String text, String command, String page) {
     /** With an error, requests fail or data is wrong. */
     enum Severity { ERROR, WARNING }
 
-    static Problem of(Lack lack) {
-        return new Problem(Severity.ERROR, "This member lacks " + lack.missing() + ": " + lack.reason() + ".", "bin/tenon shell -c diag", "bundles");
+    /** Replaces the member's problems for a user without the role root: their texts name files, flags and code. */
+    static final OverviewNotice HIDDEN = new OverviewNotice(Severity.WARNING, "This member has problems. A user with the role root can see them.", "", "");
+
+    /** One from the member's list. */
+    static OverviewNotice of(Problem problem) {
+        String text = problem.text().isEmpty() ? problem.subject() : problem.text();
+        String sentence = text.replaceFirst("^the ", "The ") + (text.endsWith(".") ? "" : ".");
+        String diag = "bin/tenon shell -c diag";
+        return switch (problem.kind()) {
+            case ALARM, DISK -> new OverviewNotice(Severity.ERROR, sentence, "", "storage");
+            case MISSING, PROTECTION -> new OverviewNotice(Severity.ERROR, sentence, diag, "bundles");
+            case DATA -> new OverviewNotice(Severity.ERROR, sentence, "", "compare");
+            case MEMORY -> new OverviewNotice(Severity.WARNING, sentence, "", "storage");
+            case BACKUP, BACKUP_KEYS -> new OverviewNotice(Severity.WARNING, sentence, "", "backups");
+            case FAULT, CONFIGURATION -> new OverviewNotice(Severity.WARNING, sentence, diag, "bundles");
+        };
     }
 
-    /** The problems of a cluster; causes come before their effects. */
-    static List<Problem> of(ClusterState cluster, List<Lack> lacks, Optional<ComparisonResult> comparison) {
-        List<Problem> problems = new ArrayList<>();
+    /**
+     * The problems of a cluster; causes come before their effects.
+     *
+     * @param own those of this member
+     */
+    static List<OverviewNotice> of(ClusterState cluster, List<OverviewNotice> own, Optional<ComparisonResult> comparison) {
+        List<OverviewNotice> problems = new ArrayList<>();
         List<MemberState> voters = cluster.members().stream().filter(member -> member.role() != Role.LEARNER).toList();
         List<MemberState> down = voters.stream().filter(member -> member.failure().isPresent()).toList();
         boolean lacksQuorum = 2 * down.size() >= voters.size() && !down.isEmpty();
         if (lacksQuorum) {
-            problems.add(new Problem(Severity.ERROR, "There is no quorum, so nothing can be written. Start "
+            problems.add(new OverviewNotice(Severity.ERROR, "There is no quorum, so nothing can be written. Start "
                     + down.stream().map(MemberState::label).collect(Collectors.joining(" or ")) + " again.", "", ""));
         }
-        lacks.forEach(lack -> problems.add(of(lack)));
+        problems.addAll(own);
         comparison.filter(ComparisonResult::hasDifference).ifPresent(result ->
-                problems.add(new Problem(Severity.ERROR, "The members do not have the same data.", result.nextCommand().orElse(""), "compare")));
+                problems.add(new OverviewNotice(Severity.ERROR, "The members do not have the same data.", result.nextCommand().orElse(""), "compare")));
         cluster.alarms().stream().map(ClusterState.Alarm::type).distinct().forEach(type -> problems.add(ofAlarm(type, cluster.revision())));
         // Their remedies need a quorum.
         if (!lacksQuorum) {
             cluster.members().forEach(member -> ofMember(member, cluster).ifPresent(problems::add));
         }
         if (problems.isEmpty() && cluster.members().stream().noneMatch(member -> member.role() == Role.LEADER)) {
-            problems.add(new Problem(Severity.ERROR, "This member knows no leader. If that lasts, read the logs of the members.", "", ""));
+            problems.add(new OverviewNotice(Severity.ERROR, "This member knows no leader. If that lasts, read the logs of the members.", "", ""));
         }
         return problems;
     }
 
-    private static Problem ofAlarm(String type, long revision) {
+    private static OverviewNotice ofAlarm(String type, long revision) {
         return type.equals("NOSPACE")
-                ? new Problem(Severity.ERROR, "The storage quota is used up, or the heap is full, so puts are refused. Free space, then disarm the alarm.",
+                ? new OverviewNotice(Severity.ERROR,
+                        "The storage quota is used up, or the heap is full, so puts are refused. Free space, then disarm the alarm.",
                         freeSpace(revision) + " && etcdctl alarm disarm", "storage")
-                : new Problem(Severity.ERROR, "The alarm " + type + " stops all writes. Replace the member that differs, then disarm the alarm.",
+                : new OverviewNotice(Severity.ERROR, "The alarm " + type + " stops all writes. Replace the member that differs, then disarm the alarm.",
                         "etcdctl alarm disarm", "compare");
     }
 
@@ -65,7 +84,7 @@ record Problem(Severity severity, String text, String command, String page) {
         return "etcdctl compact --physical " + revision + " && etcdctl defrag --cluster";
     }
 
-    private static Optional<Problem> ofMember(MemberState member, ClusterState cluster) {
+    private static Optional<OverviewNotice> ofMember(MemberState member, ClusterState cluster) {
         if (member.failure().isPresent()) {
             String what = member.name().isEmpty() ? " was added and has not started. Start it" : " does not answer. Start it again";
             return warning(member.label() + what + ", or remove it if it is lost.", "etcdctl member remove " + member.id(), "");
@@ -80,7 +99,7 @@ record Problem(Severity severity, String text, String command, String page) {
                         freeSpace(cluster.revision()), "storage");
     }
 
-    private static Optional<Problem> warning(String text, String command, String page) {
-        return Optional.of(new Problem(Severity.WARNING, text, command, page));
+    private static Optional<OverviewNotice> warning(String text, String command, String page) {
+        return Optional.of(new OverviewNotice(Severity.WARNING, text, command, page));
     }
 }
