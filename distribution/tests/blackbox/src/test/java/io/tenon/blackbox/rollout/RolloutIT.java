@@ -164,6 +164,8 @@ class RolloutIT {
     @Test
     @Order(7)
     void replacedMemberAdoptsBeforeItServes() throws Exception {
+        Path belowAFile = Files.createFile(folder.resolve("file")).resolve("backup");
+        cluster.assertFailed(cluster.run("m1", "set tenon-backup-url=" + belowAFile + NOW), "cannot upload changes to the backup");
         cluster.ok("m1", "set tenon-backup-url=" + Files.createDirectory(folder.resolve("backup")) + NOW);
         Await.until("a base", () -> cluster.server("m1").shell().run("backup verify").output().contains("has the hash of this member's"));
         cluster.replace("m2", RolloutCluster.status(cluster.server("m2").endpoint()).getHeader().getMemberId(), SMALL_QUOTA).awaitReady();
