@@ -68,11 +68,11 @@ public record TimelineChoice(BackupSettings settings, long clusterId, Outcome.Ex
     private Optional<String> refusal(MemberKeys keys) {
         if (!found.keyId().isEmpty()) {
             boolean hasBackup = found.all().stream().anyMatch(name -> name.clusterId() == clusterId);
-            return Optional.of("the members have different keys").filter(_ -> keys.differ() && !hasBackup);
+            return Optional.of("the members have different keys in --tenon-backup-key-file").filter(_ -> keys.differ() && !hasBackup);
         } else if (settings.allowsPlain()) {
             return Optional.empty();
         } else if (keys.hasPeerWithKey()) {
-            return Optional.of("another member has a key, and this member has none");
+            return Optional.of("another member has a key, and this member lacks --tenon-backup-key-file");
         }
         // A member that is down does not stop a cluster whose data is in a backup without encryption already (key-unknown.txt).
         return keys.silent().stream().findFirst().filter(_ -> found.all().isEmpty() && found.remembered().isEmpty())
