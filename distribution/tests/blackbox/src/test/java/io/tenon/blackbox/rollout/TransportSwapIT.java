@@ -59,8 +59,7 @@ class TransportSwapIT {
 
             cluster.assertEqualHashes();
             assertEquals(List.of(), cluster.servers().stream().flatMap(server -> server.log().lines())
-                    .filter(line -> line.matches(".*\"(warn|error)\".*") && line.matches(".*(zstd|lane|upgrade).*"))
-                    .filter(line -> !line.contains("overrides --tenon-transport-zstd")).toList());
+                    .filter(line -> line.matches(".*\"(warn|error)\".*") && line.matches(".*(zstd|lane|upgrade).*")).toList());
             assertFalse(etcd.log().contains("/raft/upgrade"), etcd::log);
         }
     }
