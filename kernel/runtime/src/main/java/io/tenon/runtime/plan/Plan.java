@@ -71,7 +71,7 @@ public record Plan(Map<String, Entry> bundles, List<RankedChoice> choices, Map<S
     public record Inputs(Installation installation, Optional<Map<String, Optional<BundleJar>>> folder, Choices stored, Choices temporary,
                          Map<String, BundleJar> copies, Map<String, String> failed, Set<String> engines) {
         Choices choices() {
-            return new MemberChoices(stored, temporary).inForce();
+            return new ChoiceState(stored, temporary).inForce();
         }
 
         boolean isUsable(BundleJar jar) {

@@ -92,8 +92,8 @@ final class PlannedNode {
     }
 
     void choose(Choice choice, Scope lifetime) {
-        var before = new MemberChoices(stored, temporary);
-        MemberChoices after = lifetime.isRolledOut() ? before.adopting(choice.by(lifetime, "alice")) : before.choosing(choice.by(lifetime, "alice"));
+        var before = new ChoiceState(stored, temporary);
+        ChoiceState after = lifetime.isRolledOut() ? before.adopting(choice.by(lifetime, "alice")) : before.choosing(choice.by(lifetime, "alice"));
         stored = after.stored();
         temporary = after.temporary();
     }
@@ -124,7 +124,7 @@ final class PlannedNode {
                     .filter(_ -> inputs().installation().find(name).isEmpty()));
         }
         stored = stored.pruned(inputs(), plan);
-        temporary = new MemberChoices(stored, temporary).inEffect(plan).temporary();
+        temporary = new ChoiceState(stored, temporary).inEffect(plan).temporary();
         serves |= plan.obstacles().isEmpty();
         stored = serves ? stored.withRejected(failed.keySet()) : stored;
         return plan;

@@ -143,25 +143,27 @@ class RolloutRefusalIT {
     }
 
     @Test
-    void localCommandsWarnThatTheClustersChoicesReturn() throws IOException {
+    void ownChoicesCountButCannotEndThoseOfTheCluster() throws IOException {
         try (RolloutCluster cluster = new RolloutCluster(folder, "m1")) {
             TenonServer server = cluster.launch("m1");
             cluster.awaitReady();
-            cluster.ok("m1", "apply " + Files.writeString(folder.resolve("cluster.yaml"), "settings: {" + FLAG + ": 1234}\nstorage: mvstore\n"
-                    + "bundles: {trouble: running, raft-prevote: stopped}\njars: {trouble: " + cluster.jars().trouble("1.0.0", Mistake.NONE) + "}\n") + NOW);
-            for (String command : List.of("choices reset " + FLAG, "config set " + FLAG + " 5678 --keep", "start raft-prevote --keep", "stop trouble --keep",
-                    "update trouble " + cluster.jars().trouble("2.0.0", Mistake.NONE), "storage swap bolt --dry-run")) {
-                String output = server.shell().run(command).output();
-                assertTrue(output.contains("Warning: the cluster's choice for ") && !output.contains("is kept across restarts"), command + ": " + output);
-            }
-            String json = server.shell().run("config set " + FLAG + " 5678 --keep --json").ok();
-            assertTrue(json.contains("\"temporary\":true") && json.contains("\"warnings\":[\"the cluster's choice for --" + FLAG + " is '1234'"), json);
-            assertFalse(server.shell().run("config set max-txn-ops 200 --keep").ok().contains("Warning"));
-
+            cluster.ok("m1", "apply " + Files.writeString(folder.resolve("cluster.yaml"), "settings: {" + FLAG + ": 1234, tenon-protect: /a/}\n"
+                    + "storage: mvstore\nbundles: {trouble: running, raft-prevote: stopped}\njars: {trouble: " + cluster.jars().trouble("2.0.0", Mistake.NONE)
+                    + "}\n") + NOW);
+            cluster.assertFailed(server.shell().run("choices reset " + FLAG), "only 'rollout reset " + FLAG);
+            cluster.assertFailed(server.shell().run("stop trouble --keep"), "cannot be kept");
+            cluster.assertFailed(server.shell().run("config set tenon-protect /b/ --keep"), "the cluster has chosen the protection");
+            cluster.assertFailed(server.shell().run("update trouble " + cluster.jars().trouble("1.0.0", Mistake.NONE) + " --keep"), "only a newer jar");
+            server.shell().runAll(List.of("config set " + FLAG + "=5678 pre-vote=true --keep", "storage swap bolt --wait")).ok();
+            assertTrue(cluster.ok("m1", "set " + FLAG + "=4321" + NOW).contains("keeps its own choice"));
+            assertTrue(cluster.ok("m1", "reset tenon-protect").contains("stops delete-limit, which ends a protection"));
             server.stop();
             server.start();
-            assertEquals(List.of("1234", "", "1.0.0"), List.of(cluster.setting("m1", FLAG), cluster.version("m1", "raft-prevote"),
-                    cluster.version("m1", "trouble")));
+            assertEquals(List.of("5678", "true", "2.0.0", "bolt"), List.of(cluster.setting("m1", FLAG), cluster.setting("m1", "pre-vote"),
+                    cluster.version("m1", "trouble"), cluster.engines().getFirst()));
+            server.shell().run("choices reset " + FLAG).ok();
+            String explained = server.shell().run("config " + FLAG + " --json").ok();
+            assertTrue(explained.contains("\"value\":\"4321\",\"from\":\"cluster, by unix:") && explained.contains("in rollout 2"), explained);
         }
     }
 

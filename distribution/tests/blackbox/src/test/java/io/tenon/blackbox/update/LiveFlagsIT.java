@@ -118,7 +118,7 @@ class LiveFlagsIT {
 
     @Test
     void raisedQuotaEndsNoSpace() throws Exception {
-        assertFalse(set("quota-backend-bytes=1MiB").contains("restarted"));
+        assertFalse(set("quota-backend-bytes=1MiB").contains("This restarts"));
         assertEquals(Status.Code.RESOURCE_EXHAUSTED, client.put("full", ByteString.copyFrom(new byte[1 << 20])).code());
         Await.until("the alarm", () -> hasAlarm());
         set("quota-backend-bytes=8GiB");
@@ -146,7 +146,7 @@ class LiveFlagsIT {
         IntStream.range(0, 200).forEach(key -> txn.addSuccess(RequestOp.newBuilder().setRequestPut(EtcdClient.putOf("txn" + key, ByteString.EMPTY))));
         assertEquals(Status.Code.RESOURCE_EXHAUSTED, client.put("large", large).code());
         assertEquals(Status.Code.INVALID_ARGUMENT, client.call("KV/Txn", txn.build()).code());
-        assertFalse(set("max-request-bytes=4MiB max-txn-ops=200").contains("restarted"));
+        assertFalse(set("max-request-bytes=4MiB max-txn-ops=200").contains("This restarts"));
         client.putOk("large", large);
         client.ok("KV/Txn", txn.build());
         assertEquals(200, http("/v3/kv/put", json).statusCode());
@@ -214,7 +214,7 @@ class LiveFlagsIT {
         CompletableFuture<Void> changes = CompletableFuture.runAsync(() -> List.of("tenon-delete-limit=5", "tenon-audit-reads=/a/", "tenon-fairness=false",
                 "tenon-top=false", "tenon-leader-priority=7", "tenon-compare-interval=1h", "tenon-recycle-bin-age=1h", "max-wals=3", "bcrypt-cost=5",
                 "downgrade-check-time=6s", "pre-vote=false", "raft-read-timeout=6s", "grpc-keepalive-interval=1h", "enable-distributed-tracing=true "
-                        + "distributed-tracing-address=" + server.endpoint()).forEach(flags -> assertContains("restarted for this", set(flags))));
+                        + "distributed-tracing-address=" + server.endpoint()).forEach(flags -> assertContains("\nThis ", set(flags))));
         while (!changes.isDone()) {
             assertEquals(Status.Code.FAILED_PRECONDITION, client.call("KV/DeleteRange", PROTECTED).code(), server::log);
             client.putOk("key", ByteString.EMPTY);

@@ -38,7 +38,10 @@ record MemberChoices(Set<Choice> kept, Map<String, String> flags, Map<String, St
     /** A table is empty if its command fails, as it does while the member starts. */
     static MemberChoices of(MemberProcess member) {
         OperatorShell shell = new OperatorShell(member.data());
-        return new MemberChoices(rows(shell, "choices", "choices").map(row -> new Choice(text(row, "name"), text(row, "choice"))).collect(Collectors.toSet()),
+        // The narrowest choice of a subject is listed first.
+        Map<String, Choice> narrowest = rows(shell, "choices", "choices").map(row -> new Choice(text(row, "name"), text(row, "choice")))
+                .collect(Collectors.toMap(Choice::name, choice -> choice, (first, _) -> first));
+        return new MemberChoices(Set.copyOf(narrowest.values()),
                 rows(shell, "config --all", "flags").collect(Collectors.toMap(row -> text(row, "flag"), row -> text(row, "value"))),
                 rows(shell, "bundles", "bundles").filter(row -> text(row, "state").equals("active"))
                         .collect(Collectors.toMap(row -> text(row, "name"), row -> text(row, "version"))),

@@ -25,6 +25,7 @@ import io.tenon.api.status.ProblemSource;
 import io.tenon.runtime.host.deploy.RolledOutChanges.Stage;
 import io.tenon.runtime.plan.BundleJar;
 import io.tenon.runtime.plan.BundleManifest;
+import io.tenon.runtime.plan.ChoiceState;
 import io.tenon.runtime.plan.Choices;
 import io.tenon.runtime.plan.Choices.Choice;
 import io.tenon.runtime.plan.Choices.Fact;
@@ -32,7 +33,6 @@ import io.tenon.runtime.plan.Choices.Kind;
 import io.tenon.runtime.plan.Installation;
 import io.tenon.runtime.plan.InvalidJarException;
 import io.tenon.runtime.plan.Inventory;
-import io.tenon.runtime.plan.MemberChoices;
 import io.tenon.runtime.plan.Plan;
 import io.tenon.runtime.plan.Profiles;
 import io.tenon.runtime.plan.RankedChoice;
@@ -93,7 +93,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
     private DeployOutcome change(Object subject, Callable<DeployOutcome> command) {
         return supervisor.run(() -> {
             Choices stored = state.stored;
-            MemberChoices lasting = state.choices();
+            ChoiceState lasting = state.choices();
             try {
                 DeployOutcome outcome = command.call();
                 if (outcome.isDone()) {
@@ -299,13 +299,13 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
     }
 
     private DeployOutcome put(Map<String, String> values, Origin origin) {
-        MemberChoices next = withSettings(values, origin);
+        ChoiceState next = withSettings(values, origin);
         changer.effect(state.preview(next), values);
         return changer.change(next, values.keySet());
     }
 
     /** @throws BadFlagException one of the values would not count */
-    private MemberChoices withSettings(Map<String, String> asked, Origin origin) {
+    private ChoiceState withSettings(Map<String, String> asked, Origin origin) {
         Map<String, String> values = new TreeMap<>(asked);
         NodeConfig now = state.flags.inForce();
         // A retention without a mode has the configured one.
@@ -313,7 +313,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
             List.of(MODE, RETENTION).forEach(flag -> values.putIfAbsent(flag, now.text(flag)));
         }
         List<Choice> made = values.keySet().stream().map(flag -> changer.choice(flag, values.get(flag)).by(origin.scope(), origin.author())).toList();
-        MemberChoices next = state.choices();
+        ChoiceState next = state.choices();
         for (Choice choice : made) {
             next = next.choosing(choice);
         }
@@ -343,7 +343,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
     }
 
     /** Puts choices in force that differ from the present ones in the subjects of the edited ones. */
-    private DeployOutcome moveTo(MemberChoices next, List<Choice> edited) {
+    private DeployOutcome moveTo(ChoiceState next, List<Choice> edited) {
         Set<String> flags = edited.stream().filter(choice -> choice.kind() == Kind.SETTING).map(Choice::subject).collect(Collectors.toSet());
         if (!flags.isEmpty()) {
             return changer.change(next, flags);
@@ -364,7 +364,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
     private DeployOutcome endTrial(Predicate<Choice> isMeant) {
         return change("the choices", () -> {
             List<Choice> ended = state.temporary.all().stream().filter(choice -> choice.scope().isRolledOut() && isMeant.test(choice)).toList();
-            return moveTo(new MemberChoices(state.stored, state.temporary.without(ended::contains)), ended);
+            return moveTo(new ChoiceState(state.stored, state.temporary.without(ended::contains)), ended);
         });
     }
 
@@ -386,7 +386,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
                 return new DeployOutcome.Refused(named.stream().findFirst().map(choice -> "a rollout has chosen " + name + ", so only '"
                         + RankedChoice.resetCommand(choice) + "' removes that choice").orElse("no choice is kept for " + name));
             }
-            MemberChoices rest = state.choices().without(own::contains);
+            ChoiceState rest = state.choices().without(own::contains);
             if (own.stream().anyMatch(choice -> choice.kind() == Kind.SETTING)) {
                 DeployOutcome outcome = moveTo(rest, own);
                 return outcome.isDone() ? new DeployOutcome.Done(name + " is reset", Duration.ZERO) : outcome;

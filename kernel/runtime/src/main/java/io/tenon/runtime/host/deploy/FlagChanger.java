@@ -19,9 +19,9 @@ import io.tenon.api.deploy.PlannedBundle.Importance;
 import io.tenon.api.deploy.PlannedBundle.RunState;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.ChoiceState;
 import io.tenon.runtime.plan.Choices;
 import io.tenon.runtime.plan.Choices.Choice;
-import io.tenon.runtime.plan.MemberChoices;
 import io.tenon.runtime.plan.Plan;
 import java.io.IOException;
 import java.time.Duration;
@@ -145,7 +145,7 @@ record FlagChanger(Supervisor supervisor, PlanState state, LiveFlagRegistry live
      *
      * @param named get their value even if it stays the same, because the command {@code log} also changes the level
      */
-    DeployOutcome change(MemberChoices choices, Set<String> named) {
+    DeployOutcome change(ChoiceState choices, Set<String> named) {
         Choices stored = choices.stored();
         long begunNanos = System.nanoTime();
         Plan was = state.plan();

@@ -6,10 +6,10 @@ import io.tenon.api.config.FlagTable;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.request.RequestMemory;
+import io.tenon.runtime.plan.ChoiceState;
 import io.tenon.runtime.plan.ChoiceStore;
 import io.tenon.runtime.plan.Choices;
 import io.tenon.runtime.plan.ChosenFlags;
-import io.tenon.runtime.plan.MemberChoices;
 import io.tenon.runtime.plan.RankedChoice;
 import java.io.IOException;
 import java.util.AbstractMap;
@@ -182,7 +182,7 @@ public final class NodeFlags {
 
     private void resolve() {
         lasting = chosen().with(stored);
-        now = temporary.of(Choices.Kind.SETTING).isEmpty() ? lasting : chosen().with(new MemberChoices(stored, temporary).inForce());
+        now = temporary.of(Choices.Kind.SETTING).isEmpty() ? lasting : chosen().with(new ChoiceState(stored, temporary).inForce());
         inForce = now.config();
     }
 

@@ -2,11 +2,11 @@ package io.tenon.runtime.host.deploy;
 
 import io.tenon.api.deploy.FailedJarsFile;
 import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.ChoiceState;
 import io.tenon.runtime.plan.Choices;
 import io.tenon.runtime.plan.ChosenFlags;
 import io.tenon.runtime.plan.Installation;
 import io.tenon.runtime.plan.Inventory;
-import io.tenon.runtime.plan.MemberChoices;
 import io.tenon.runtime.plan.Plan;
 import io.tenon.runtime.plan.RankedChoice;
 import java.util.List;
@@ -44,13 +44,13 @@ final class PlanState {
         stored = inventory.saved();
     }
 
-    MemberChoices choices() {
-        return new MemberChoices(stored, temporary);
+    ChoiceState choices() {
+        return new ChoiceState(stored, temporary);
     }
 
     /** Replaces the choices, and with them the flags in force. Returns the action that restores the present ones. */
-    Runnable choose(MemberChoices next) {
-        MemberChoices before = choices();
+    Runnable choose(ChoiceState next) {
+        ChoiceState before = choices();
         stored = next.stored();
         temporary = next.temporary();
         flags.use(stored, temporary);
@@ -66,7 +66,7 @@ final class PlanState {
     }
 
     /** Puts nothing in force. */
-    Preview preview(MemberChoices next) {
+    Preview preview(ChoiceState next) {
         ChosenFlags.Result values = flags.chosen().with(next.inForce());
         Map<String, String> unusable = failed.reasons(_ -> true);
         // A command tries its jar again.

@@ -13,12 +13,12 @@ import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.api.deploy.PlannedBundle.RunState;
 import io.tenon.api.deploy.RolledOutChoice;
 import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.ChoiceState;
 import io.tenon.runtime.plan.Choices;
 import io.tenon.runtime.plan.Choices.Choice;
 import io.tenon.runtime.plan.Choices.Fact;
 import io.tenon.runtime.plan.ChosenFlags;
 import io.tenon.runtime.plan.InvalidJarException;
-import io.tenon.runtime.plan.MemberChoices;
 import io.tenon.runtime.plan.Plan;
 import io.tenon.runtime.plan.RankedChoice;
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class RolledOutChanges {
     private final Stage stage;
     private final Map<String, String> values = new TreeMap<>();
     private final Map<Subject, String> replaced = new HashMap<>();
-    private MemberChoices next;
+    private ChoiceState next;
 
     /** How long the choices last. */
     enum Stage { TRIAL, ADOPTION }
@@ -66,7 +66,7 @@ final class RolledOutChanges {
         }
     }
 
-    MemberChoices result() {
+    ChoiceState result() {
         return next;
     }
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param stored    those that the next start has
  * @param temporary those with the scope {@link Scope#UNTIL_RESTART}, and those of a rollout that are on trial
  */
-public record MemberChoices(Choices stored, Choices temporary) {
+public record ChoiceState(Choices stored, Choices temporary) {
     /** The choices of this moment: a trial has the effect that its adoption will have. */
     public Choices inForce() {
         Choices result = stored;
@@ -40,25 +40,25 @@ public record MemberChoices(Choices stored, Choices temporary) {
     }
 
     /** With the choice of a local command. It ends a trial of its subject, because it has to work in an emergency. */
-    public MemberChoices choosing(Choice choice) {
+    public ChoiceState choosing(Choice choice) {
         Choices rest = temporary.without(choice::hasSubjectOf);
-        return choice.scope() == Scope.KEPT ? new MemberChoices(stored.with(choice), rest) : new MemberChoices(stored, rest.with(choice));
+        return choice.scope() == Scope.KEPT ? new ChoiceState(stored.with(choice), rest) : new ChoiceState(stored, rest.with(choice));
     }
 
-    public MemberChoices trying(Choice choice) {
-        return new MemberChoices(stored, temporary.with(choice));
+    public ChoiceState trying(Choice choice) {
+        return new ChoiceState(stored, temporary.with(choice));
     }
 
     /** Each start adopts all choices again, so only a new one ends other choices. */
-    public MemberChoices adopting(Choice choice) {
+    public ChoiceState adopting(Choice choice) {
         Optional<Choice> before = stored.all().stream().filter(choice::hasPlaceOf).findFirst();
         boolean isKnown = !choice.isRemoval() && !isOnTrial(choice)
                 && before.filter(known -> known.value().equals(choice.value()) && known.author().equals(choice.author())).isPresent();
-        return isKnown ? new MemberChoices(stored.with(choice), temporary) : new MemberChoices(replaced(stored, choice), temporary.without(choice::hasSubjectOf));
+        return isKnown ? new ChoiceState(stored.with(choice), temporary) : new ChoiceState(replaced(stored, choice), temporary.without(choice::hasSubjectOf));
     }
 
-    public MemberChoices without(Predicate<Choice> removed) {
-        return new MemberChoices(stored.without(removed), temporary.without(removed));
+    public ChoiceState without(Predicate<Choice> removed) {
+        return new ChoiceState(stored.without(removed), temporary.without(removed));
     }
 
     public List<Choice> matching(Predicate<Choice> condition) {
@@ -66,8 +66,8 @@ public record MemberChoices(Choices stored, Choices temporary) {
     }
 
     /** Without the temporary choices that have ended with a change of their jar. */
-    public MemberChoices inEffect(Plan plan) {
-        return new MemberChoices(stored, temporary.without(choice -> choice.kind() != Kind.SETTING && !isOnTrial(choice)
+    public ChoiceState inEffect(Plan plan) {
+        return new ChoiceState(stored, temporary.without(choice -> choice.kind() != Kind.SETTING && !isOnTrial(choice)
                 && plan.find(choice.subject()).filter(entry -> choice.kind() == Kind.STATE || entry.jar().source() == JarSource.TEMPORARY).isEmpty()));
     }
 }
