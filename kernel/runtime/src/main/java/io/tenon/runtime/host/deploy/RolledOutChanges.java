@@ -133,7 +133,8 @@ final class RolledOutChanges {
         for (Choice choice : edited) {
             Optional<RankedChoice> ranked = preview.standingOf(choice);
             ranked.filter(one -> one.standing() == Standing.UNUSABLE && choice.kind() != Choices.Kind.UPDATE).ifPresent(one -> FlagChanger.require(false, one.cause()));
-            ranked.filter(one -> one.standing() == Standing.HIDDEN).ifPresent(one -> notes.add("keeps its own choice, so " + one.note()));
+            ranked.filter(one -> one.standing() == Standing.HIDDEN).ifPresent(one -> notes.add("keeps its own choice for "
+                    + choice.shownSubject().orElseThrow().name() + ": " + one.cause()));
             // An export has to apply, also if a later flag has overridden one of its stops.
             ranked.filter(one -> one.standing() == Standing.REFUSED && state.plan().state(choice.subject()) == RunState.RUNNING)
                     .filter(_ -> state.stored.all().stream().noneMatch(known -> known.scope() == choice.scope() && known.hasSubjectOf(choice)

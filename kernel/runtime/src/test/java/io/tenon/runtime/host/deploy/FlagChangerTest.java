@@ -366,7 +366,7 @@ class FlagChangerTest extends BundleUpdaterFixture {
     void localResetLeavesTheClustersChoice() throws IOException {
         done(choices.adopt(setting("max-txn-ops", "200", Scope.CLUSTER)));
         done(choices.set(Map.of("max-txn-ops", "300"), KEPT));
-        assertEquals(List.of("keeps its own choice, so the cluster's value of --max-txn-ops has no effect: the kept value of --max-txn-ops counts"),
+        assertEquals(List.of("keeps its own choice for max-txn-ops: the kept value of --max-txn-ops counts"),
                 choices.check(setting("max-txn-ops", "400", Scope.CLUSTER)).notes());
         done(choices.reset("max-txn-ops"));
         assertEquals("a rollout has chosen max-txn-ops, so only 'rollout reset max-txn-ops --yes' removes that choice", choices.reset("max-txn-ops").text());
