@@ -54,6 +54,7 @@ import java.util.function.Supplier;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
 
 /**
  * The operator's commands. Each changes the choices, and has the {@link Supervisor} carry out the new plan. The choices are saved only if that succeeds, and
@@ -68,6 +69,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
     private final PlanState state;
     private final JarStore jars;
     private final FlagChanger changer;
+    private final ServiceRegistration<ProblemSource> problems;
 
     /** Installs the added jars. Called by the thread that starts the kernel, before the bundles of the node start. */
     public DeploymentService(BundleContext bundles, NodeHealth health, TrialVersions trialVersions, NodeFlags flags) throws IOException {
@@ -82,7 +84,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
                 .ifPresent(_ -> choose(flags.chosen().choice(flag, value), Origin.TEMPORARY))));
         changer = new FlagChanger(supervisor, state, live, health);
         bundles.registerService(Supplier.class, (Supplier<?>) flags::restartRefusal, new Hashtable<>(Map.of("tenon.restart.refusal", true)));
-        bundles.registerService(ProblemSource.class, () -> supervisor.report().problems(), new Hashtable<>());
+        problems = bundles.registerService(ProblemSource.class, () -> supervisor.report().problems(), new Hashtable<>());
         supervisor.begin();
     }
 
@@ -428,5 +430,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
     @Override
     public void close() {
         supervisor.close();
+        // The kernel tracks this service, and could not release it after its own bundle has stopped.
+        problems.unregister();
     }
 }
