@@ -72,7 +72,7 @@ public record RolloutJars(Path folder, JarSigning key) {
                 Bundle-Activator: %s
                 Import-Package: com.google.protobuf,io.tenon.api,io.tenon.api.call,
                  io.tenon.spi.call,io.tenon.spi.kv,io.tenon.wire.etcdserverpb,
-                 org.osgi.framework
+                 io.tenon.spi.http,org.osgi.framework
                 Mistake: %s
                 """.formatted(version, TroubleBundle.class.getName(), mistake).getBytes(UTF_8));
         addClasses(TroubleBundle.class, entries);

@@ -135,8 +135,8 @@ class RolloutRefusalIT {
             cluster.assertFailed(cluster.run("m1", "set max-txn-ops=0" + NOW), "would refuse the requests of clients");
             cluster.assertFailed(cluster.run("m1", "deploy " + jars.trouble("1.0.0", Mistake.REFUSES_PUTS) + NOW), "refuses every put", "a planted rule");
             cluster.assertFailed(cluster.run("m1", "deploy " + jars.trouble("1.0.1", Mistake.THROWS_AT_DELETES) + NOW), "was taken back", "a planted mistake");
-            cluster.assertFailed(cluster.run("m1", "set host-whitelist=other.example" + NOW), "GET /livez", "421");
-            cluster.ok("m1", "deploy " + jars.trouble("1.0.2", Mistake.ACCEPTS_ONLY_KEY) + NOW);
+            cluster.assertFailed(cluster.run("m1", "deploy " + jars.trouble("1.0.2", Mistake.HIDES_PROBE) + NOW), "GET /readyz", "status 404");
+            cluster.ok("m1", "deploy " + jars.trouble("1.0.3", Mistake.ACCEPTS_ONLY_KEY) + NOW);
             cluster.ok("m1", "set tenon-protect=" + TroubleBundle.KEY + " tenon-quotas=t=1keys" + NOW);
             assertEquals(before, etcdctl.run(read).ok());
         }

@@ -7,11 +7,14 @@ import io.tenon.api.Reply;
 import io.tenon.api.call.ClientCall;
 import io.tenon.spi.call.CallFilter;
 import io.tenon.spi.call.CallPermit;
+import io.tenon.spi.http.HttpApi;
 import io.tenon.spi.kv.DeleteCheck;
 import io.tenon.spi.kv.WriteCheck;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
+import java.util.Hashtable;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -27,7 +30,7 @@ public final class TroubleBundle implements BundleActivator, WriteCheck, DeleteC
     private volatile Mistake mistake = Mistake.NONE;
 
     /** Its manifest names one. */
-    enum Mistake { NONE, THROWS, NEVER_ANSWERS, BLOCKS_THREAD, ENDS_PROCESS, REFUSES_PUTS, THROWS_AT_DELETES, ACCEPTS_ONLY_KEY }
+    enum Mistake { NONE, THROWS, NEVER_ANSWERS, BLOCKS_THREAD, ENDS_PROCESS, REFUSES_PUTS, THROWS_AT_DELETES, ACCEPTS_ONLY_KEY, HIDES_PROBE }
 
     @Override
     public void start(BundleContext context) {
@@ -35,6 +38,10 @@ public final class TroubleBundle implements BundleActivator, WriteCheck, DeleteC
         context.registerService(WriteCheck.class, this, null);
         context.registerService(DeleteCheck.class, this, null);
         context.registerService(CallFilter.class, this, null);
+        if (mistake == Mistake.HIDES_PROBE) {
+            context.registerService(HttpApi.class, (_, _) -> HttpApi.Response.text(404, "a planted mistake"),
+                    new Hashtable<>(Map.of("tenon.http.path", "/readyz", "tenon.public", "true")));
+        }
         System.out.println(STARTED + mistake);
     }
 
