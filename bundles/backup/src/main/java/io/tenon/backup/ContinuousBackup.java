@@ -167,7 +167,9 @@ final class ContinuousBackup implements AutoCloseable {
     /** A failed upload says more than the failed check, so only one of them is listed. */
     List<Problem> problems() {
         List<Problem> problems = driver.problems();
-        return Stream.concat(problems.stream(), writeCheck.failure().or(choiceUploads::failure).map(settings::uploadProblem)
+        // On a quiet cluster, no upload fails when the bundle of the target stops.
+        Optional<String> lost = Optional.of(connection.lackOfProvider()).filter(_ -> writeCheck.canWrite() && connection.provider().isEmpty());
+        return Stream.concat(problems.stream(), lost.or(writeCheck::failure).or(choiceUploads::failure).map(settings::uploadProblem)
                 .filter(check -> problems.stream().noneMatch(known -> known.subject().equals(check.subject()))).stream()).toList();
     }
 

@@ -50,13 +50,17 @@ final class TargetConnection implements BackupStore.TargetSource, AutoCloseable 
         if (isClosed) {
             throw new InterruptedIOException("the bundle backup has stopped");
         }
-        BackupTargetProvider provider = provider().orElseThrow(() -> new IOException("no running bundle provides targets of the scheme "
-                + flags.settings().url().getScheme() + "; backup-s3 provides s3, and backup-directory provides directories"));
+        BackupTargetProvider provider = provider().orElseThrow(() -> new IOException(lackOfProvider()));
         if (opened.filter(now -> now.provider.equals(provider)).isEmpty()) {
             closeTarget();
             opened = Optional.of(new Opened(provider, provider.open(flags.settings().url())));
         }
         return opened.get().target;
+    }
+
+    String lackOfProvider() {
+        return "no running bundle provides targets of the scheme " + flags.settings().url().getScheme()
+                + "; backup-s3 provides s3, and backup-directory provides directories";
     }
 
     /** Empty while no running bundle provides the scheme of the URL. */
