@@ -84,8 +84,8 @@ public final class MemberProbe {
     }
 
     /**
-     * Learns which problems the member has, and which writes and HTTP probes pass, and begins to watch the calls of clients and the bundles. It has to be called
-     * before the change is applied. Failures count only from the first {@link #probe} on. Blocks.
+     * Learns which problems the member has, and which writes and HTTP probes pass, and begins to watch the calls of clients and the bundles. It has to be
+     * called before the change is applied. Failures count only from the first {@link #probe} on. Blocks.
      */
     public void begin() throws InterruptedException {
         boolean hadSpace = readiness.ownNoSpace().isEmpty();

@@ -20,7 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The member's store for one round of a {@link WriteProbe}. It has an event loop of its own, so that a check that blocks it delays no other call. One thread. */
+/** The member's store for one round of a {@link WriteProbe}. It has its own event loop, so a check that blocks it delays no other call. One thread. */
 final class ProbedStore implements WriteProbe.Store, AutoCloseable {
     /** More than the quota adds to the size of a put. */
     private static final long PUT_OVERHEAD_BYTES = 1 << 10;

@@ -96,7 +96,7 @@ final class WriteProbe {
         hasPassedBefore = hasPassed;
     }
 
-    /** The beginnings of keys that differ as early as possible, by a breadth-first search of the keyspace as a trie. So a small prefix is found beside a large one. */
+    /** The beginnings of keys that differ as early as possible, by a breadth-first search of the keyspace as a trie. So it finds small prefixes too. */
     private static List<ByteString> sample(Store store) throws InterruptedException {
         List<ByteString> found = new ArrayList<>();
         Deque<Branch> open = new ArrayDeque<>();
@@ -153,8 +153,9 @@ final class WriteProbe {
             writes.add(Math.min(1, writes.size()), write);
         });
         return firstRefusal.filter(_ -> hasPassedBefore).isEmpty() || passed.isPresent() ? ProbeResult.HEALTHY
-                : new ProbeResult(Kind.REFUSED, "it refuses every put of the trial with \"" + firstRefusal.orElseThrow().text() + "\"; if a rule is meant to do "
-                        + "that, store a key that it accepts, let it accept the key " + OwnCalls.KEY.toStringUtf8() + ", or make the change in each member's shell");
+                : new ProbeResult(Kind.REFUSED, "it refuses every put of the trial with \"" + firstRefusal.orElseThrow().text() + "\"; if a rule is meant "
+                        + "to do that, store a key that it accepts, let it accept the key " + OwnCalls.KEY.toStringUtf8()
+                        + ", or make the change in each member's shell");
     }
 
     /** Empty if a rule or a limit explains the refusal. The text names no key, because the record of a rollout goes to the console and the backup. */

@@ -43,8 +43,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Rolls out the values 0, 1, the maximum and an unusable one for each live flag, and the stop of each bundle, on one member with a backup. Afterwards the member
- * serves and backs up. If the command has failed, or else after its undo, all is as before.
+ * Rolls out the values 0, 1, the maximum and an unusable one for each live flag, and the stop of each bundle, on one member with a backup. Afterwards the
+ * member serves and backs up. If the command has failed, or else after its undo, all is as before.
  *
  * <p>It runs a sample, or all cases with {@code -Plong}. {@code -Dtenon.rollout.cases=100-200} selects the cases with these numbers, without the second, and
  * {@code -Dtenon.rollout.only=REGEX} those whose command has a match.
