@@ -84,7 +84,7 @@ final class StateSelection {
         Choices choices = in.choices();
         choices.of(Kind.STATE).stream().filter(choice -> choice.scope() != Scope.UNTIL_RESTART).forEach(choice -> judged.put(choice, judge(choice, choices)));
         RankedChoice.counting(judged.values()).forEach(choice -> verdicts.put(choice.subject(),
-                new Verdict(RunState.valueOf(choice.value()), Ground.LASTING_CHOICE, choice.scope().isRolledOut() ? "rollout" : "kept choice")));
+                new Verdict(RunState.valueOf(choice.value()), Ground.LASTING_CHOICE, choice.scope().isRolledOut() ? "rolled-out choice" : "kept choice")));
         applyEssential();
         applyTemporary(choices, Set.of(RUNNING));
         // A profile lists its bundles, except for libraries: an import brings its exporter. Every other reason to run a bundle brings all that it needs.
