@@ -71,13 +71,14 @@ final class WriteProbe {
     /**
      * Learns which writes pass without the change. Blocks.
      *
-     * @param deadlineNanos until then it waits for an election to end, by {@link System#nanoTime}
+     * @param deadlineNanos until then it waits for an election to end, by {@link System#nanoTime}. The own key is also tried later, or one stall would leave
+     *                      the trial without writes
      */
     WriteProbe(Store store, long deadlineNanos) throws InterruptedException {
         List<Write> all = new ArrayList<>(List.of(new OwnDelete(), new OwnPut()));
         sample(store).forEach(position -> all.add(new StoredPut(position)));
         boolean hasPassed = false;
-        for (int index = 0; index < all.size() && deadlineNanos - System.nanoTime() > 0; index++) {
+        for (int index = 0; index < all.size() && (!(all.get(index) instanceof StoredPut) || deadlineNanos - System.nanoTime() > 0); index++) {
             Write write = all.get(index);
             if (hasPassed && index >= MIN_FIRST_WRITES) {
                 writes.add(write);

@@ -60,7 +60,7 @@ final class MemberTrial {
     private final int attempt;
     private final SortedMap<ChoiceSubject, Optional<String>> change;
     private final long observeMillis;
-    /** When each kind of finding was first seen, since the last probe that was healthy or had no answer. */
+    /** When each kind of finding was first seen, since the last probe that was better or had no answer. */
     private final Map<ProbeResult.Kind, Long> foundSinceMillis = new EnumMap<>(ProbeResult.Kind.class);
     private Step step;
     /** The step whose task runs. The result of a task counts only if the step has not changed meanwhile. */
@@ -281,6 +281,7 @@ final class MemberTrial {
 
     private void onProbed(ProbeResult probe, long nowMillis) {
         dueMillis = nowMillis + PROBE_INTERVAL_MILLIS;
+        foundSinceMillis.keySet().removeIf(kind -> kind.compareTo(probe.kind()) > 0);
         long lastedMillis = nowMillis - foundSinceMillis.computeIfAbsent(probe.kind(), _ -> nowMillis);
         switch (probe.kind()) {
             case HEALTHY -> onHealthy(nowMillis);

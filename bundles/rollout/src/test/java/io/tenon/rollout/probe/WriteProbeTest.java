@@ -123,6 +123,16 @@ class WriteProbeTest implements WriteProbe.Store {
     }
 
     @Test
+    void stallBeforeTheChangeHidesNoRefusal() throws InterruptedException {
+        refusal = Refusals.REQUEST_TIMED_OUT;
+        isRefused = RequestOp::hasRequestDeleteRange;
+        var probe = new WriteProbe(this, System.nanoTime());
+        refusal = RULE;
+        isRefused = _ -> true;
+        assertEquals(Kind.REFUSED, probe.check(this).kind());
+    }
+
+    @Test
     void laterRoundsSendTwoWritesWithoutADeletedValue() throws InterruptedException {
         store("/a/1", "/b/secret", "/b/" + "z".repeat(1_000));
         isRefused = operation -> !putsBelow("/b/", operation);

@@ -42,6 +42,21 @@ class MemberTrialTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"REFUSED, PENDING", "PROBLEM, PENDING", "REFUSED, PROBLEM"})
+    void shortFindingsDoNotAddUp(Kind kind, Kind between) {
+        findFor(kind, 1_000);
+        for (int round = 0; round < (between == Kind.PENDING ? 3 : 1); round++) {
+            member.finding = new ProbeResult(between, "a lesser finding");
+            cluster.runFor(5_000);
+            member.finding = new ProbeResult(kind, "a finding");
+            cluster.runFor(1_500);
+        }
+        member.finding = ProbeResult.HEALTHY;
+        cluster.runUntil(() -> cluster.ended(request).isPresent());
+        assertEquals(Optional.empty(), cluster.ended(request).orElseThrow().failure());
+    }
+
+    @ParameterizedTest
     @CsvSource({"REFUSED, 5000", "PROBLEM, 13000", "PENDING, 125000"})
     void findingThatLastsTakesTheChangeBack(Kind kind, long millis) {
         findFor(kind, millis);
