@@ -79,6 +79,16 @@ class RateLimiterTest {
     }
 
     @Test
+    void trialOfARolloutDoesNotWaitBehindRoot() {
+        limit("*=1/s");
+        calls("root", Kind.LIST, 100);
+        List<Boolean> passed = Stream.of(0, 40312).map(port -> new Client(Client.Edge.GRPC, "root", "tenon-rollout", Client.LOCAL_HOST, port))
+                .map(client -> new ClientCall(client, Kind.WRITE, "", List.of(), "", 10, timer.nowNanos(), OptionalLong.empty()))
+                .map(call -> RecordedReply.<CallPermit>of(reply -> limiter.admit(call, reply)).done()).toList();
+        assertEquals(List.of(true, false), passed, "the trial, and a real connection with its name");
+    }
+
+    @Test
     void renewalsAndOperatorsAreNeverDelayed() {
         limit("*=1/s");
         calls("a", Kind.WRITE, 5);

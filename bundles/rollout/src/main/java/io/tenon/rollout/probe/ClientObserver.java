@@ -151,7 +151,7 @@ final class ClientObserver {
 
     private boolean isJudged(ClientCall call) {
         return tallies.containsKey(call.kind()) && judgedFromNanos.filter(from -> call.arrivedNanos() - from >= 0).isPresent()
-                && !EdgeCall.isOwn(call.client());
+                && !call.client().isTrial();
     }
 
     private void count(EndedCall ended) {

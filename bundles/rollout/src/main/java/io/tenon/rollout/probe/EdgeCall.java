@@ -25,10 +25,8 @@ import java.util.concurrent.Executor;
  * an event loop. It calls its listener in later tasks, because a method does not expect to be re-entered.
  */
 final class EdgeCall extends ServerCall<InputStream, InputStream> {
-    /** The name under which {@code top} and the audit log show the calls. It logs no user in. */
-    private static final String CLIENT_NAME = "tenon-rollout";
     private static final Attributes ORIGIN = Attributes.newBuilder()
-            .set(CallOrigin.KEY, new CallOrigin(CallOrigin.Protocol.GRPC, CLIENT_NAME, Optional.empty(), 0, OptionalLong.empty())).build();
+            .set(CallOrigin.KEY, new CallOrigin(CallOrigin.Protocol.GRPC, Client.TRIAL_NAME, Optional.empty(), 0, OptionalLong.empty())).build();
 
     private final String method;
     private final MessageLite request;
@@ -46,11 +44,6 @@ final class EdgeCall extends ServerCall<InputStream, InputStream> {
         this.request = request;
         this.loop = loop;
         this.reply = reply;
-    }
-
-    /** No real connection has the number 0, so a client cannot pass for the probe by its certificate. */
-    static boolean isOwn(Client client) {
-        return client.connection() == 0 && client.certificate().equals(CLIENT_NAME);
     }
 
     void start(NodeCalls methods) {

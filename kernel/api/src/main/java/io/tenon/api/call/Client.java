@@ -11,6 +11,8 @@ package io.tenon.api.call;
 public record Client(Edge edge, String user, String certificate, String host, long connection) {
     /** The host of a client that uses a socket file, or runs in this process. */
     public static final String LOCAL_HOST = "local";
+    /** The name under which a member calls itself during the trial of a rollout. It logs no user in. */
+    public static final String TRIAL_NAME = "tenon-rollout";
 
     /** The protocol by which a call has come. {@code OTHER} is that of a bundle that is no part of Tenon. */
     public enum Edge { GRPC, JSON, V2, CONSOLE, SHELL, OTHER }
@@ -20,9 +22,17 @@ public record Client(Edge edge, String user, String certificate, String host, lo
         return !user.isEmpty() || !certificate.isEmpty();
     }
 
-    /** The name by which operators know the client: its user, otherwise the name in its certificate, otherwise its host. */
+    /** True for the calls of a rollout's trial. No real connection has the number 0, so a client cannot pass for the trial by its certificate. */
+    public boolean isTrial() {
+        return connection == 0 && certificate.equals(TRIAL_NAME);
+    }
+
+    /**
+     * The name by which operators know the client: its user, otherwise the name in its certificate, otherwise its host. A trial keeps its own name while it
+     * acts as root, so that it shares no limit with that user.
+     */
     public String name() {
-        return !user.isEmpty() ? user : !certificate.isEmpty() ? certificate : host;
+        return !user.isEmpty() && !isTrial() ? user : !certificate.isEmpty() ? certificate : host;
     }
 
     /** The host and the connection, as in {@code 10.0.0.1:40312} or {@code [::1]:40312}. */
