@@ -60,7 +60,7 @@ spec:
             summary: 'Only {{ "{{ $value }}" }} of the {{ $members }} members of {{ $cluster }} vote and have a leader.'
         # Members differ while an upgrade restarts them one after the other, so the configuration gets more time.
         - alert: TenonProblem
-          expr: tenon_problems{ {{- $job -}} ,kind!="configuration"} > 0 or min_over_time(tenon_problems{ {{- $job -}} }[30m]) > 0
+          expr: tenon_problems{ {{- $job -}} ,kind!="configuration"} > 0 or min_over_time(tenon_problems{ {{- $job -}} }[30m]) > 0 and tenon_problems{ {{- $job -}} } offset 30m
           for: 5m
           labels: {{ $warning }}
           annotations:

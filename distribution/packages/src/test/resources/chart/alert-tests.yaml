@@ -74,7 +74,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'tenon_problems{job="default/tenon",pod="tenon-0",kind="backup"}', values: 0 1x40}
-      - {series: 'tenon_problems{job="default/tenon",pod="tenon-0",kind="configuration"}', values: 0 1x40}
+      - {series: 'tenon_problems{job="default/tenon",pod="tenon-0",kind="configuration"}', values: 1x41}
     promql_expr_test:
       - expr: count by (kind) (ALERTS{alertname="TenonProblem",alertstate="firing"})
         eval_time: 10m

@@ -176,7 +176,7 @@ final class ContinuousBackup implements AutoCloseable {
     /** Present until this member has written to the target, or has failed to. */
     Optional<String> pending() {
         return writeCheck.canWrite() || writeCheck.failure().isPresent() || driver.ask(BackupMachine::uploadProblem).isPresent() ? Optional.empty()
-                : Optional.of("the first upload to the backup");
+                : Optional.of("the first upload to " + settings.url());
     }
 
     /** Reads from the timeline of this member, and from those before its recoveries. */
