@@ -12,6 +12,9 @@ import java.util.Optional;
 
 /** The files that have {@link SavedChoices}. A parameter {@code member} is that folder of a data directory. Reads and writes block on the disk. */
 public final class ChoiceFiles {
+    /** The name of {@link #restored}. A member does not serve while the folder of a bundle that does not run has such a file. */
+    public static final String RESTORED_NAME = "RESTORED";
+
     private ChoiceFiles() {
     }
 
@@ -32,7 +35,7 @@ public final class ChoiceFiles {
 
     /** The choices that a recovery has given to a member. The member deletes the file when it has adopted them, and does not serve before. */
     public static Path restored(Path member) {
-        return member.resolve("tenon/rollout/RESTORED");
+        return member.resolve("tenon/rollout").resolve(RESTORED_NAME);
     }
 
     /** Empty if there is no such file. A file above {@link SavedChoices#MAX_BYTES} is cut, and so reads as damaged. */

@@ -7,8 +7,7 @@ import io.tenon.api.config.CorruptionChecks;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.spi.node.StartCheck;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.File;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Whether all start checks of bundles have passed. If the configuration requires a check, the node waits a while for its bundle, which may be
@@ -89,13 +89,20 @@ public final class StartChecks {
     }
 
     private Optional<String> missingAmong(Map<StartCheck, String> checks) {
-        Path restored = ChoiceFiles.restored(config.dataDirectory().resolve("member"));
-        if (!checks.containsValue("rollout") && Files.exists(restored)) {
-            return Optional.of("this member was recovered with the cluster's choices, which need the bundle rollout. Add it to --tenon-bundles. To serve "
-                    + "without the choices and their protections, delete " + restored);
+        Optional<String> unadopted = restoredFiles().filter(file -> !checks.containsValue(file.getParentFile().getName())).findFirst()
+                .map(file -> "this member was recovered with choices that need the bundle " + file.getParentFile().getName() + ". Add it to --tenon-bundles. "
+                        + "To serve without the choices and their protections, delete " + file);
+        if (unadopted.isPresent()) {
+            return unadopted;
         }
         return holding.entrySet().stream().filter(bundle -> !checks.containsValue(bundle.getKey())).findFirst()
                 .map(bundle -> "--" + bundle.getValue() + " requires the start check of the bundle " + bundle.getKey() + ", which does not run");
+    }
+
+    /** A recovery leaves such a file in the folder of the bundle that has to adopt its content. That bundle deletes it. */
+    private Stream<File> restoredFiles() {
+        return Stream.ofNullable(config.dataDirectory().resolve("member/tenon").toFile().listFiles()).flatMap(Stream::of)
+                .map(folder -> new File(folder, ChoiceFiles.RESTORED_NAME)).filter(File::exists);
     }
 
     private void await(long nowNanos, String missing) {
