@@ -88,6 +88,9 @@ final class RolloutAgent {
 
         LocalCondition condition(ConsensusStatus consensus, Map<ChoiceSubject, String> adopted);
 
+        /** As in {@link RolloutMachine#onCopies}. */
+        List<ChoiceSubject> copies();
+
         /** Gives a recovered member its first record. */
         void restore(StateFile file) throws IOException;
 
@@ -235,6 +238,7 @@ final class RolloutAgent {
             this.saved = saved;
             this.consensus = consensus;
             machine = new RolloutMachine(identity.memberId(), host.name(), saved, consensus.term());
+            machine.onCopies(host.copies());
             exchange = new ReportExchange(identity, access, RolloutAgent.this::wake, OTHER_BUNDLES);
             logged = describe(machine.view());
         }

@@ -253,6 +253,11 @@ public final class RolloutComponent implements RolloutAgent.Host, StartCheck, Pe
     }
 
     @Override
+    public List<ChoiceSubject> copies() {
+        return values.copies();
+    }
+
+    @Override
     public void restore(StateFile file) throws IOException {
         recovery.restore(file);
     }

@@ -50,8 +50,7 @@ import java.util.zip.ZipFile;
  * methods throw {@link IllegalArgumentException} for a mistake in the words, and {@link IllegalStateException} for a change that is refused.
  */
 final class ChangeBuilder {
-    /** The mode and the retention, which are chosen and reset together. */
-    private static final List<String> COMPACTION = List.of("auto-compaction-mode", "auto-compaction-retention");
+    private static final List<String> COMPACTION = ChoiceSubject.COMPACTION;
     private static final ChoiceSubject MODE = ChoiceSubject.setting(COMPACTION.getFirst());
     private static final int MAX_COMMAND_CHARS = 200;
 
@@ -124,7 +123,7 @@ final class ChangeBuilder {
     /** A switch stands for its bundle. A record of the release 0.4.0 may have a choice for the switch itself, which then ends. */
     private void choose(ChoiceSubject named, String member, Optional<String> value) {
         ChoiceSubject subject = named.withoutSwitch();
-        edit(subject, member, subject.equals(named) ? value : value.map(on -> Boolean.parseBoolean(on) ? ChoiceSubject.RUNNING : ChoiceSubject.STOPPED));
+        edit(subject, member, value.map(named::valueWithoutSwitch));
         accepted.entries().stream().filter(entry -> entry.member().equals(member) && !entry.subject().equals(subject))
                 .filter(entry -> entry.subject().withoutSwitch().equals(subject)).forEach(entry -> edit(entry.subject(), member, Optional.empty()));
     }

@@ -101,7 +101,8 @@ final class ChangeApplier {
         // Some values are valid only together. If one is at fault, the others are kept without it.
         if (!settings.isEmpty() && !choices.adopt(settings.stream().flatMap(flag -> translation.of(flag).stream()).toList()).isDone()) {
             for (ChoiceSubject flag : settings) {
-                keeping.attempt(flag, () -> requireDone(choices.adopt(translation.of(flag))));
+                keeping.attempt(flag, () -> requireDone(choices.adopt(settings.stream().filter(other -> belongTogether(flag, other))
+                        .flatMap(part -> translation.of(part).stream()).toList())));
             }
         }
         for (ChoiceSubject state : subjects(Kind.STATE, allowed)) {
@@ -123,6 +124,11 @@ final class ChangeApplier {
                     .ifPresent(jar -> keeping.refused.put(ChoiceSubject.RELEASE, "it lacks the " + jar.getKey()));
         }
         return new MemberTask.Kept(keeping.refused, keeping.failed);
+    }
+
+    /** Without its mode, a retention of 24 hours could become one of 24 revisions. */
+    private static boolean belongTogether(ChoiceSubject flag, ChoiceSubject other) {
+        return flag.equals(other) || ChoiceSubject.COMPACTION.containsAll(List.of(flag.name(), other.name()));
     }
 
     /** The release 0.4.0 has stored the cluster's choices as kept ones without an author. They would hide every later rollout. */

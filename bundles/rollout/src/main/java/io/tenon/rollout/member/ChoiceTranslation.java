@@ -29,6 +29,15 @@ record ChoiceTranslation(ClusterChoices cluster, String member) {
         };
     }
 
+    /** The opposite of {@link #subject}. */
+    static ChoiceSubject ofKernel(Subject subject) {
+        return switch (subject.kind()) {
+            case JAR -> ChoiceSubject.jar(subject.name());
+            case SETTING -> ChoiceSubject.setting(subject.name());
+            case STATE -> ChoiceSubject.state(subject.name());
+        };
+    }
+
     /** For a setting or a state. The member needs the choice for all beside its exception, because a changed flag may override only one of them. */
     List<RolledOutChoice> of(ChoiceSubject subject) {
         return Stream.of(ClusterChoices.ALL_MEMBERS, member).map(holder -> {
@@ -55,7 +64,7 @@ record ChoiceTranslation(ClusterChoices cluster, String member) {
         if (entry.subject().kind() == Kind.SETTING && DeclaredFlags.switchedBy(entry.subject().name()).isEmpty()) {
             return entry.value();
         }
-        return (entry.value().equals(ChoiceSubject.RUNNING) || Boolean.parseBoolean(entry.value()) ? RunState.RUNNING : RunState.STOPPED).name();
+        return (entry.subject().valueWithoutSwitch(entry.value()).equals(ChoiceSubject.RUNNING) ? RunState.RUNNING : RunState.STOPPED).name();
     }
 
     private RolledOutChoice choice(ChoiceSubject subject, String holder, Optional<String> value, ChoiceOrigin origin) {

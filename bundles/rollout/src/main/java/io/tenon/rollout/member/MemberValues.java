@@ -13,6 +13,7 @@ import io.tenon.rollout.record.ChoiceSubject;
 import io.tenon.rollout.record.ClusterChoices;
 import io.tenon.rollout.record.JarValue;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -46,7 +47,8 @@ public record MemberValues(NodeConfig config, BundleChoices choices, StatusBoard
         }
         // A record of the release 0.4.0 may have a choice for a switch, which is met if its bundle has that state.
         adopted.keySet().stream().filter(subject -> !subject.withoutSwitch().equals(subject))
-                .forEach(flag -> values.put(flag, String.valueOf(ChoiceSubject.RUNNING.equals(values.get(flag.withoutSwitch())))));
+                .forEach(flag -> values.put(flag, flag.valueWithoutSwitch(adopted.get(flag)).equals(values.get(flag.withoutSwitch())) ? adopted.get(flag)
+                        : String.valueOf(ChoiceSubject.RUNNING.equals(values.get(flag.withoutSwitch())))));
         engine().ifPresent(engine -> values.put(ChoiceSubject.ENGINE, engine));
         patchRelease(adopted).or(jars::installationVersion).ifPresent(release -> values.put(ChoiceSubject.RELEASE, release));
         return values;
@@ -79,6 +81,11 @@ public record MemberValues(NodeConfig config, BundleChoices choices, StatusBoard
     /** The member's own copy of a jar, if a lasting choice or a trial has selected it. */
     Optional<Path> keptFile(String name, JarValue value) {
         return bundle(name).filter(bundle -> bundle.now().source() == JarSource.KEPT && jar(bundle).equals(Optional.of(value))).map(bundle -> bundle.now().file());
+    }
+
+    /** The subjects for which the kernel has a choice of a rollout. */
+    public List<ChoiceSubject> copies() {
+        return choices.choices().stream().filter(choice -> choice.scope().isRolledOut()).map(choice -> ChoiceTranslation.ofKernel(choice.subject())).toList();
     }
 
     /** True if a flag of this member was changed after this choice, and so counts over it. */

@@ -131,7 +131,7 @@ public final class TaskRunner {
     private MemberTask.Kept keep(MemberTask.Keep task, Context context) throws InterruptedException {
         probe.end();
         List<ChoiceSubject> changed = task.change().keySet().stream()
-                .filter(subject -> !task.change().get(subject).equals(Optional.ofNullable(context.adopted.get(subject)))).toList();
+                .filter(subject -> task.change().get(subject).filter(value -> value.equals(context.adopted.get(subject))).isEmpty()).toList();
         Optional<ClientCall> call = Optional.of(changed).filter(subjects -> !subjects.isEmpty()).map(subjects -> announce("rollout keep", subjects, context));
         MemberTask.Kept kept = applier.keep(task.change(), context.record(), context.adopted);
         Stream.of(kept.refused(), kept.failed()).forEach(problems -> problems.forEach((subject, reason) ->

@@ -1,8 +1,11 @@
 package io.tenon.rollout.record;
 
 import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.config.FlagKind;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -16,6 +19,8 @@ public record ChoiceSubject(Kind kind, String name) implements Comparable<Choice
     /** The values of {@link Kind#STATE}. */
     public static final String RUNNING = "running";
     public static final String STOPPED = "stopped";
+    /** The flags of the mode and the retention, which are chosen, adopted and reset together. */
+    public static final List<String> COMPACTION = List.of("auto-compaction-mode", "auto-compaction-retention");
     private static final Comparator<ChoiceSubject> ORDER = Comparator.comparing(ChoiceSubject::kind).thenComparing(ChoiceSubject::name);
 
     /** In the order in which a member applies them: a jar may bring the flags, the bundle or the engine that the later kinds name. */
@@ -54,6 +59,11 @@ public record ChoiceSubject(Kind kind, String name) implements Comparable<Choice
     /** The state of a bundle in the place of its switch, such as {@code api-v2} for {@code enable-v2}; otherwise this subject. */
     public ChoiceSubject withoutSwitch() {
         return kind == Kind.SETTING ? DeclaredFlags.switchedBy(name).map(ChoiceSubject::state).orElse(this) : this;
+    }
+
+    /** The value of a choice for {@link #withoutSwitch}. A switch has many notations, such as {@code 1} for {@code true}. */
+    public String valueWithoutSwitch(String value) {
+        return withoutSwitch().equals(this) ? value : FlagKind.isOn(Map.of(name, FlagKind.BOOL.normalized(value)), name) ? RUNNING : STOPPED;
     }
 
     /** The opposite of {@link #key}. */

@@ -69,6 +69,11 @@ final class ChoiceAdoption {
         }
     }
 
+    /** Has these subjects adopted once, also if the cluster has no choice for them. */
+    void own(Collection<ChoiceSubject> subjects) {
+        subjects.stream().filter(subject -> wanted.keySet().stream().map(ChoiceSubject::withoutSwitch).noneMatch(subject::equals)).forEach(owned::add);
+    }
+
     void forget(Collection<ChoiceSubject> subjects) {
         attempts.keySet().removeAll(subjects);
     }

@@ -56,6 +56,8 @@ public final class RolloutMachine {
     private long firstStepMillis = Long.MAX_VALUE;
     private Optional<String> fatalError = Optional.empty();
     private long settledNumber;
+    /** As in {@link #onCopies}, until the adoption has them. */
+    private List<ChoiceSubject> copies = List.of();
 
     /**
      * The answer of a peer, or the lack of one.
@@ -74,6 +76,14 @@ public final class RolloutMachine {
         start = new StartWait(self, record);
         trial = saved.trial().map(MemberTrial::new);
         adoption = new ChoiceAdoption(saved);
+    }
+
+    /**
+     * Tells the subjects of the kernel's copies of the cluster's choices. The saved state may lack some, because it was lost, or because the release 0.4.0 has
+     * run in between. No local command removes such a copy, so it ends here unless the cluster's record has it.
+     */
+    public void onCopies(List<ChoiceSubject> subjects) {
+        copies = List.copyOf(subjects);
     }
 
     /** Answers of one peer arrive in the order of their questions. */
@@ -176,6 +186,10 @@ public final class RolloutMachine {
 
     private void superviseTrial(ClusterRecord known, long nowMillis) {
         adoption.want(known.accepted(), name);
+        if (known.exists()) {
+            adoption.own(copies);
+            copies = List.of();
+        }
         adoption.onPeers(peerReports().map(report -> report.status().values()).toList());
         Answer leader = answers.get(member.leader());
         if (leader != null && leader.presence == Presence.PRESENT) {

@@ -180,7 +180,7 @@ class RolloutCommandTest {
             cluster.choose(ChoiceSubject.setting("enable-v2"), "", "true");
             run("stop api-v2 --yes");
             assertEquals(List.of("state/api-v2=stopped"), choices());
-            run("set enable-v2=true --yes");
+            run("set enable-v2=1 --yes");
             assertEquals(List.of("state/api-v2=running"), choices());
             run("reset enable-v2 --yes");
             assertEquals(List.of(), choices());

@@ -475,4 +475,14 @@ class RolloutMachineTest {
         assertEquals(0, recovered.record().version().term());
         assertFalse(recovered.isCommitted());
     }
+
+    @Test
+    void copyThatTheRecordLacksEndsOnceThereIsARecord() {
+        m(2).kept.put(QUOTA, "stale");
+        m(2).machine.orElseThrow().onCopies(List.of(QUOTA));
+        cluster.runFor(5_000);
+        assertEquals("stale", m(2).values().get(QUOTA));
+        end(cluster.set(m(1), PLUGIN, "new"));
+        assertEquals(List.of("default", "default", "default"), values(QUOTA));
+    }
 }

@@ -70,7 +70,7 @@ public final class ChoicesCommand extends Command {
         List<String> names = arguments.flag(ALL) ? names() : List.of(name(arguments));
         arguments.end();
         for (ChoiceStatus choice : actions.choices().choices()) {
-            if (!choice.scope().isRolledOut() && names.contains(choice.subject().name())) {
+            if (!choice.scope().isRolledOut() && names.stream().anyMatch(name -> isCalled(choice, name))) {
                 confirm(arguments, choice);
             }
         }
@@ -79,12 +79,21 @@ public final class ChoicesCommand extends Command {
 
     private String name(CommandArguments arguments) {
         String word = arguments.next().orElseThrow(() -> arguments.complaint("reset needs the name of a bundle or a flag, or " + ALL));
-        List<String> chosen = actions.choices().choices().stream().map(choice -> choice.subject().name()).toList();
-        String name = chosen.contains(word) ? word : DeclaredFlags.switchedBy(word).or(() -> bundles.find(arguments, word).map(bundles::name)).orElse(word);
-        if (!chosen.contains(name)) {
+        String name = isChosen(word) ? word : bundles.find(arguments, word).map(bundles::name).orElse(word);
+        if (!isChosen(name)) {
             throw arguments.complaint("no choice is kept for " + word + (names().isEmpty() ? "" : ", only for " + String.join(", ", names())));
         }
         return name;
+    }
+
+    private boolean isChosen(String name) {
+        return actions.choices().choices().stream().anyMatch(choice -> isCalled(choice, name));
+    }
+
+    /** A switch stands for the state of its bundle, and not for its jar. */
+    private static boolean isCalled(ChoiceStatus choice, String name) {
+        return choice.subject().name().equals(name)
+                || choice.subject().kind() == ChoiceStatus.Kind.STATE && DeclaredFlags.switchedBy(name).equals(Optional.of(choice.subject().name()));
     }
 
     /** A bundle may stop with the choice that has started it, or that has brought its only jar. The plan never drops an essential one. */

@@ -320,6 +320,9 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
             next = next.choosing(choice);
         }
         requireOwnChoicesCount(state.flags.chosen().with(origin.isKept() ? next.stored() : next.inForce()).choices(), made::contains);
+        if (made.stream().anyMatch(choice -> choice.kind() == Kind.STATE)) {
+            requireOwnChoicesCount(state.preview(next).plan().choices(), made::contains);
+        }
         return next;
     }
 

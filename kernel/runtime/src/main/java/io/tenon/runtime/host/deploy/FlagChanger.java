@@ -22,6 +22,7 @@ import io.tenon.runtime.plan.BundleJar;
 import io.tenon.runtime.plan.ChoiceState;
 import io.tenon.runtime.plan.Choices;
 import io.tenon.runtime.plan.Choices.Choice;
+import io.tenon.runtime.plan.ChosenFlags;
 import io.tenon.runtime.plan.Plan;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,6 +58,10 @@ record FlagChanger(Supervisor supervisor, PlanState state, LiveFlagRegistry live
             require(now.flags().containsKey(flag), "there is no flag " + flag);
             require(FlagTable.isLive(flag), "--" + flag + " is read only at start");
             values.put(flag, FlagTable.find(flag).orElseThrow().normalized(value));
+            if (DeclaredFlags.switchedBy(flag).isPresent()) {
+                // A switch becomes the state of its bundle, so no later step parses its value.
+                values.put(flag, String.valueOf(ChosenFlags.parse(now.flags(), Map.of(flag, values.get(flag))).isOn(flag)));
+            }
         });
         require(values.containsKey(RETENTION) || now.text(RETENTION).equals("0") || values.getOrDefault(MODE, now.text(MODE)).equals(now.text(MODE)),
                 "--" + MODE + " changes the unit of --" + RETENTION + ", so set both together");

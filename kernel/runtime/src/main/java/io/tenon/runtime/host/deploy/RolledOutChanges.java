@@ -3,6 +3,8 @@ package io.tenon.runtime.host.deploy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.DeclaredFlags;
+import io.tenon.api.config.FlagKind;
 import io.tenon.api.config.Secrets;
 import io.tenon.api.deploy.ChoiceEffect;
 import io.tenon.api.deploy.ChoiceStatus;
@@ -119,10 +121,27 @@ final class RolledOutChanges {
         if (!edit.replaced().isEmpty()) {
             return edit.replaced().contains(shortened) ? choice : choice.with(Fact.BASE, edit.replaced().getFirst());
         }
+        Optional<String> base = stage == Stage.ADOPTION ? flagBehindFormerCopy(choice) : Optional.empty();
+        if (base.isPresent()) {
+            return choice.with(Fact.BASE, base.get());
+        }
         // The release 0.4.0 has stored the cluster's choices as kept ones, and its record has no replaced values.
         return state.choices().matching(known -> stage == Stage.ADOPTION && known.hasSubjectOf(choice) && known.value().equals(choice.value())
                 && (known.scope() == choice.scope() || known.scope() == Scope.KEPT && known.author().isEmpty())).reversed().stream().findFirst()
                 .map(known -> choice.with(Fact.BASE, known.fact(Fact.BASE)).with(Fact.AUTHOR, known.author())).orElse(choice);
+    }
+
+    /**
+     * The release 0.4.0 has stored the choice of a switch as a kept setting, which acts as the flag until it is dropped. The state that takes its place has
+     * replaced the configured flag, unless that was changed since.
+     */
+    private Optional<String> flagBehindFormerCopy(Choice choice) {
+        boolean runs = choice.value().equals(RunState.RUNNING.name());
+        Optional<Choice> copy = state.stored.of(Choices.Kind.SETTING).stream().filter(kept -> kept.scope() == Scope.KEPT && kept.author().isEmpty())
+                .filter(kept -> choice.kind() == Choices.Kind.STATE && DeclaredFlags.switchedBy(kept.subject()).equals(Optional.of(choice.fact(Fact.NAME))))
+                .filter(kept -> FlagKind.isOn(Map.of(kept.subject(), kept.value()), kept.subject()) == runs).findFirst();
+        return copy.map(kept -> !kept.fact(Fact.BASE).equals(state.flags.chosen().base(kept.subject())) ? ""
+                : state.preview(next.without(kept::equals)).plan().find(choice.subject()).map(Plan.Entry::flag).orElse(""));
     }
 
     /** @throws BadFlagException the member cannot have these choices */

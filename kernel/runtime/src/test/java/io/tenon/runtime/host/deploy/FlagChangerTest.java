@@ -21,6 +21,9 @@ import io.tenon.api.deploy.PlannedBundle.RunState;
 import io.tenon.api.deploy.RolledOutChoice;
 import io.tenon.runtime.plan.BundleManifest;
 import io.tenon.runtime.plan.ChoiceStore;
+import io.tenon.runtime.plan.Choices;
+import io.tenon.runtime.plan.Choices.Choice;
+import io.tenon.runtime.plan.Choices.Fact;
 import io.tenon.spi.node.FlagCheck;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -41,6 +44,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
@@ -51,6 +56,8 @@ import org.osgi.framework.InvalidSyntaxException;
 class FlagChangerTest extends BundleUpdaterFixture {
     private static final String MAIL = "check = " + PickyCheck.class.getName() + "\n[mail-server]\nhelp = x\ndefault = a\n";
     private static final String GUARD = "holds-start = true\n[guard-prefix]\nhelp = x\nstarts = true\nprotects = true\n";
+    /** The member's configuration turns it off. */
+    private static final String SWITCH = "switch = set-off\n[set-off]\ntype = boolean\ndefault = true\nhelp = x\n";
     private static final Origin KEPT = new Origin(Scope.KEPT, "alice");
     private static final Origin UNTIL_RESTART = Origin.TEMPORARY;
     private static final String MODE = "auto-compaction-mode";
@@ -88,7 +95,8 @@ class FlagChangerTest extends BundleUpdaterFixture {
     }
 
     private NodeFlags flagsOfAStart() throws IOException {
-        Map<String, String> given = Map.of("tenon.flags.shipped", "", "tenon.flag.data-dir", temp.toString(), "tenon.flag." + RETENTION, "1");
+        Map<String, String> given = Map.of("tenon.flags.shipped", "", "tenon.flag.data-dir", temp.toString(), "tenon.flag." + RETENTION, "1",
+                "tenon.flag.set-off", "false");
         return new NodeFlags(name -> Optional.ofNullable(given.get(name)), _ -> Map.of());
     }
 
@@ -452,6 +460,38 @@ class FlagChangerTest extends BundleUpdaterFixture {
         done(choices.set(Map.of("a-on", "true"), UNTIL_RESTART));
         assertEquals(Bundle.ACTIVE, find("org.a").orElseThrow().getState());
         assertEquals(List.of(Kind.JAR, Kind.STATE), choices.choices().stream().map(choice -> choice.subject().kind()).sorted().toList());
+    }
+
+    @Test
+    void switchHasTheNotationsOfItsFlag() throws IOException {
+        add("org.a", "1.0.0", SWITCH);
+        assertEquals(Map.of("set-off", "true"), choices.checkSettings(Map.of("set-off", "1")).values());
+        done(choices.set(Map.of("set-off", "1"), UNTIL_RESTART));
+        assertTrue(refusal(Map.of("set-off", "maybe")).contains("\"maybe\""));
+        assertEquals(Bundle.ACTIVE, find("org.a").orElseThrow().getState());
+    }
+
+    @Test
+    void keptSwitchCannotStopTheClustersProtection() throws IOException {
+        add("org.a", "1.0.0", "holds-start = true\n" + SWITCH);
+        done(choices.adopt(state("org.a", RunState.RUNNING)));
+        assertEquals("nothing was changed, because the kept stop of org.a has no effect: the cluster has chosen this protection",
+                choices.set(Map.of("set-off", "false"), KEPT).text());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, RUNNING", "(not set), STOPPED"})
+    void switchOfTheFormerReleaseOverridesOnlyTheFlagThatItHasReplaced(String replaced, RunState expected) throws IOException {
+        choices.close();
+        ChoiceStore.in(temp).write(Choices.NONE.with(new Choice(Choices.Kind.SETTING, "set-off", "true", Map.of(Fact.NAME, "set-off", Fact.BASE, replaced))));
+        startService();
+        add("org.a", "1.0.0", SWITCH);
+        var start = List.of(new RolledOutChoice(new Subject(Kind.STATE, "org.a"), Scope.CLUSTER, Optional.of("RUNNING"), "", List.of()));
+        done(choices.adopt(start));
+        done(choices.reset(new Subject(Kind.SETTING, "set-off")));
+        // As the next start does.
+        done(choices.adopt(start));
+        assertEquals(expected, FrameworkBundles.state(find("org.a").orElseThrow()));
     }
 
     @Test
