@@ -2,6 +2,7 @@ package io.tenon.backup;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.backup.ChoiceFiles;
+import io.tenon.api.backup.SavedChoices;
 import io.tenon.backup.SnapshotFolder.Saved;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,10 +37,23 @@ final class SnapshotChoices {
     void follow(Optional<ByteString> document) throws IOException {
         if (document.isPresent() && !document.equals(saved)) {
             for (Saved newest : folder.list().stream().limit(1).toList()) {
-                boolean isOwn = ChoiceFiles.read(ChoiceFiles.beside(newest.file())).equals(document);
-                ChoiceFiles.write(ChoiceFiles.laterBeside(newest.file()), document.filter(_ -> !isOwn));
+                Optional<ByteString> own = ChoiceFiles.read(ChoiceFiles.beside(newest.file()));
+                Path later = ChoiceFiles.laterBeside(newest.file());
+                // A restored member counts its rollouts from 1 again. The snapshots from before may be needed for another attempt.
+                if (number(document) >= Math.max(number(own), number(ChoiceFiles.read(later)))) {
+                    ChoiceFiles.write(later, document.filter(_ -> !own.equals(document)));
+                }
             }
             saved = document;
+        }
+    }
+
+    /** That of the last rollout; 0 for a missing or damaged document, which any other may replace. */
+    private static long number(Optional<ByteString> document) {
+        try {
+            return document.isEmpty() ? 0 : SavedChoices.decode(document.get()).number();
+        } catch (IOException damaged) {
+            return 0;
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.backup.ChoiceFiles;
+import io.tenon.api.backup.SavedChoices;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.RetentionWait;
@@ -142,6 +143,25 @@ class SnapshotFolderTest {
         assertEquals(List.of("m-20260102T120000Z.db", "m-20260102T120000Z.db.choices", "m-20260102T120001Z.db", "m-20260102T120001Z.db.choices"), names());
         folder.keep(List.of(new SnapshotFolder.Newest(1, NOON.plusSeconds(1))), NOON.plusSeconds(1));
         assertEquals(List.of("m-20260102T120001Z.db", "m-20260102T120001Z.db.choices"), names());
+    }
+
+    /** The first restore may have taken the wrong snapshot. */
+    @Test
+    void restoredMemberKeepsTheLaterChoicesOfItsPredecessor() throws Exception {
+        SnapshotFolder folder = folder("m");
+        Path newest = folder.save(SnapshotFolderTest::database, NOON).file();
+        var before = new SnapshotChoices(folder);
+        before.onSaved(newest, afterRollout(6));
+        new SnapshotChoices(folder).follow(afterRollout(0));
+        assertEquals(Optional.empty(), ChoiceFiles.read(ChoiceFiles.laterBeside(newest)));
+
+        before.follow(afterRollout(8));
+        new SnapshotChoices(folder).follow(afterRollout(7));
+        assertEquals(afterRollout(8), ChoiceFiles.read(ChoiceFiles.laterBeside(newest)));
+    }
+
+    private static Optional<ByteString> afterRollout(long number) {
+        return Optional.of(new SavedChoices(number, List.of(), List.of()).encode());
     }
 
     @Test
