@@ -44,6 +44,11 @@ public record SourceChoices(String name, Optional<SavedChoices> choices, Optiona
         return read(name, () -> ChoiceFiles.read(file), Optional.of(member));
     }
 
+    /** For a source whose choices are outdated. */
+    public SourceChoices onlyJars() {
+        return new SourceChoices(name, Optional.empty(), Optional.empty(), member);
+    }
+
     private static SourceChoices read(String name, Reading reading, Optional<Path> member) {
         Optional<ByteString> document;
         try {

@@ -3,9 +3,9 @@ package io.tenon.offline.recover;
 import io.tenon.api.config.BadFlagException;
 import io.tenon.commands.Times;
 import io.tenon.offline.choices.ChoiceOptions;
-import io.tenon.offline.choices.SourceChoices;
 import io.tenon.offline.choices.KeptChoicesCommand;
 import io.tenon.offline.choices.RestoredChoices;
+import io.tenon.offline.choices.SourceChoices;
 import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.recover.Decision.Chosen;
 import io.tenon.offline.recover.Destination.Plan;
@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -151,7 +152,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 report.chosen(chosen, raised);
                 Plan plan = target.plan(chosen.source().usable().contents().members());
                 report.plan(plan);
-                RestoredChoices choices = selectChoices(survey, chosen, plan, sources);
+                RestoredChoices choices = selectChoices(origins(survey, chosen), plan, sources);
                 report.choices(choices);
                 if (writes) {
                     Optional<String> clusterId = target.write(plan, raise(chosen, raised, workspace), new Destination.Choices(choices,
@@ -168,10 +169,23 @@ public final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    /** An idle cluster may have had rollouts, so another source of the same cluster may have later choices than the source of the data. */
-    private RestoredChoices selectChoices(Survey survey, Chosen chosen, Plan plan, List<Source> sources) throws IOException {
-        List<SourceChoices> origins = Stream.concat(Stream.of(chosen.source()),
-                chosen.history().stream().filter(other -> from.isEmpty() && other.hasIdsOf(chosen.source()))).map(survey::choicesOf).toList();
+    /**
+     * An idle cluster may have had rollouts, so another source with the same revision may have later choices than the source of the data. One with a lower
+     * revision may be from before a restore, which keeps the ids and counts the rollouts from 1 again.
+     */
+    private List<SourceChoices> origins(Survey survey, Chosen chosen) {
+        List<SourceChoices> origins = new ArrayList<>();
+        long leastRevision = 0;
+        for (Source source : Stream.concat(Stream.of(chosen.source()),
+                chosen.history().stream().filter(other -> from.isEmpty() && other.hasIdsOf(chosen.source()))).toList()) {
+            SourceChoices origin = source.revision() < leastRevision ? survey.choicesOf(source).onlyJars() : survey.choicesOf(source);
+            leastRevision = origin.choices().isPresent() ? source.revision() : leastRevision;
+            origins.add(origin);
+        }
+        return origins;
+    }
+
+    private RestoredChoices selectChoices(List<SourceChoices> origins, Plan plan, List<Source> sources) throws IOException {
         List<String> peerUrls = plan.members().values().stream().flatMap(List::stream).toList();
         if (onlyLooks || plan.directories().isEmpty()) {
             return choiceOptions.select(origins, peerUrls);

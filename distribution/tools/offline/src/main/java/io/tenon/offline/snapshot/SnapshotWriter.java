@@ -1,5 +1,6 @@
 package io.tenon.offline.snapshot;
 
+import io.tenon.api.backup.ChoiceFiles;
 import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.commands.OutputFile;
 import io.tenon.offline.command.ProgressLine;
@@ -11,14 +12,16 @@ import java.nio.file.Path;
 
 /** Writes a snapshot as an {@link OutputFile}. */
 public final class SnapshotWriter implements AutoCloseable {
+    private final Path path;
     private final OutputFile file;
 
-    private SnapshotWriter(OutputFile file) {
+    private SnapshotWriter(Path path, OutputFile file) {
+        this.path = path;
         this.file = file;
     }
 
     public static SnapshotWriter at(Path file) throws IOException {
-        return new SnapshotWriter(OutputFile.at(file));
+        return new SnapshotWriter(file, OutputFile.at(file));
     }
 
     /** Writes a whole database. */
@@ -29,7 +32,7 @@ public final class SnapshotWriter implements AutoCloseable {
     /** Writes a database, and its hash behind it. */
     public void database(Writing database) throws IOException {
         SnapshotTrailer.write(database::to, file.stream());
-        file.finish();
+        finish();
     }
 
     /** Writes a snapshot from a server, which ends with the hash. */
@@ -40,6 +43,13 @@ public final class SnapshotWriter implements AutoCloseable {
             throw new CommandException("sha256 checksum not found [bytes: " + Files.size(file.part()) + "]: the server ended the snapshot early");
         }
         received.check(ProgressLine.onTerminal());
+        finish();
+    }
+
+    /** A removed snapshot of this name may have left its choices, which a restore would take for those of the new one. */
+    private void finish() throws IOException {
+        Files.deleteIfExists(ChoiceFiles.laterBeside(path));
+        Files.deleteIfExists(ChoiceFiles.beside(path));
         file.finish();
     }
 

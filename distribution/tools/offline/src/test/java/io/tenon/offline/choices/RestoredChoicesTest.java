@@ -113,6 +113,35 @@ class RestoredChoicesTest {
         assertEquals(List.of(List.of("jar/guard ALWAYS"), USUAL), List.of(given("newest"), given("earlier")));
     }
 
+    /** A restore with the same flags keeps the ids, and its rollouts are counted from 1 again. */
+    @Test
+    void earlierStateGivesItsChoicesOnlyIfTheLaterOneHasNone() throws IOException {
+        Path later = TestSnapshots.withFurtherPut(Files.createDirectory(folder.resolve("later")));
+        recover(later, "without", snapshot.toString());
+        assertEquals(USUAL, given("without"));
+
+        var protection = new Choice("setting/tenon-protect", "", "/app/", Rule.ALWAYS, "", "");
+        ChoiceFiles.write(ChoiceFiles.beside(later), Optional.of(new SavedChoices(1, List.of(URL), List.of(protection)).encode()));
+        recover(later, "with", snapshot.toString());
+        assertEquals(List.of("setting/tenon-protect ALWAYS"), given("with"));
+    }
+
+    @Test
+    void laterRolloutCountsAmongEqualStates() throws IOException {
+        Path equal = Files.copy(snapshot, folder.resolve("z.db"));
+        ChoiceFiles.write(ChoiceFiles.beside(equal), Optional.of(new SavedChoices(4, List.of(URL), SAVED.choices().subList(0, 1)).encode()));
+        recover(snapshot, "new", equal.toString());
+        assertEquals(List.of("jar/guard ALWAYS"), given("new"));
+    }
+
+    @Test
+    void newSnapshotDoesNotInheritTheChoicesOfARemovedOne() throws IOException {
+        ChoiceFiles.write(ChoiceFiles.laterBeside(snapshot), Optional.of(SAVED.encode()));
+        Files.delete(snapshot);
+        TestSnapshots.snapshot(snapshot.getParent());
+        assertSays(recover(snapshot, "new"), "choices    none in " + snapshot);
+    }
+
     @Test
     void missingChoicesAreReportedAndDamagedOnesStopTheCommand() throws IOException {
         Files.writeString(ChoiceFiles.beside(snapshot), "damaged");

@@ -35,6 +35,14 @@ public final class TestSnapshots {
         return snapshot(folder, clusterVersion, new RowChanges());
     }
 
+    /** A later state of the same members. */
+    public static Path withFurtherPut(Path folder) throws IOException {
+        RowChanges rows = new RowChanges();
+        rows.put(Bucket.KEY, RowKeys.put(2 + KEYS, 0), StoredKeyValue.encode(utf8("further"), new StoredKeyValue.Numbers(2 + KEYS, 2 + KEYS, 1, 0),
+                ByteString.EMPTY));
+        return snapshot(folder, "3.5.0", rows);
+    }
+
     /** Also has the first row of a further revision and the guard, as the database of a member that is between the commits of a large deletion. */
     public static Path withInterruptedCommit(Path folder) throws IOException {
         byte[] firstKey = RowKeys.tombstone(2 + KEYS, 0);
