@@ -1,5 +1,6 @@
 package io.tenon.cli;
 
+import io.tenon.api.backup.ChoiceFiles;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.runtime.plan.ChoiceStore;
@@ -41,7 +42,12 @@ record DataDirectorySetup(Path path) {
             throw new IOException("the recovered data in " + directory + " is not used, because " + member + " has a log");
         }
         try {
-            ChoiceStore.ofMember(member).moveTo(ChoiceStore.in(directory));
+            ChoiceStore store = ChoiceStore.in(directory);
+            ChoiceStore.ofMember(member).moveTo(store);
+            if (Files.exists(store.rolledOutFile()) && Files.exists(ChoiceFiles.restored(directory.resolve("member")))) {
+                // The recovery decides the cluster's choices. It may have left one out, such as the target of the original's backup.
+                store.write(store.read().without(choice -> choice.scope().isRolledOut()));
+            }
             // After a stop that has timed out, the framework may still change the files of its cache.
             DurableFiles.rename(member, directory.resolve("applicant"));
             DurableFiles.rename(directory.resolve("member"), member);

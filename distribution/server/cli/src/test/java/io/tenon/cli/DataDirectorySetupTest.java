@@ -6,12 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.backup.ChoiceFiles;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
+import io.tenon.runtime.plan.ChoiceStore;
+import io.tenon.runtime.plan.Choices;
+import io.tenon.runtime.plan.Choices.Choice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,5 +82,16 @@ class DataDirectorySetupTest {
             assertEquals(first, cache.folder());
         }
         assertNotEquals(temp, first);
+    }
+
+    @Test
+    void restoredChoicesReplaceTheCopiesOfAnEarlierCluster() throws IOException {
+        var own = new Choice(Choices.Kind.SETTING, "log-level", "warn", Map.of());
+        ChoiceStore.in(temp).write(Choices.NONE.with(own).with(own.by(Scope.CLUSTER, "bob")));
+        Path recovered = temp.resolve("recovery/data");
+        Path restored = ChoiceFiles.restored(recovered.resolve("member"));
+        Files.createFile(Files.createDirectories(restored.getParent()).resolve(restored.getFileName()));
+        DataDirectorySetup.installRecovered(recovered, Flags.parse(Map.of("data-dir", temp.toString())));
+        assertEquals(List.of(own), ChoiceStore.in(temp).read().all());
     }
 }

@@ -39,7 +39,7 @@ abstract sealed class UnitConverter implements ITypeConverter<Integer> {
         return (int) (amount.getAsLong() / baseUnits);
     }
 
-    private abstract static sealed class OfTime extends UnitConverter {
+    abstract static sealed class OfTime extends UnitConverter {
         OfTime(String unit, Duration length) {
             super(unit, length.toNanos());
         }
