@@ -64,18 +64,21 @@ public record ChosenFlags(Map<String, String> configured, Collection<String> giv
         } else if (wasChangedAfter(choice)) {
             return new RankedChoice(choice, Standing.FLAG_CHANGED, "the flags were changed later, to '" + Secrets.shown(flag, base(flag)) + "'");
         }
-        Optional<Choice> narrowed = all.rolledOut(choice).filter(chosen -> choice.scope() == Scope.KEPT && !wasChangedAfter(chosen))
-                .filter(chosen -> narrowsProtection(flag, chosen.value(), choice.value()));
+        Optional<Choice> narrowed = all.without(other -> other.hasSubjectOf(choice) && wasChangedAfter(other)).rolledOut(choice)
+                .filter(chosen -> choice.scope() == Scope.KEPT && narrowsProtection(flag, chosen.value(), choice.value()));
         return narrowed.map(chosen -> new RankedChoice(choice, Standing.REFUSED, "the cluster has chosen the protection '" + chosen.value()
                 + "', and only a rollout changes that")).orElseGet(() -> new RankedChoice(choice, Standing.COUNTS,
                         isSet(flag) && !configured.get(flag).equals(choice.value()) ? "--" + flag + "=" + Secrets.shown(flag, configured.get(flag)) : ""));
     }
 
-    /** In the release 0.4.0, the removal of a flag has ended a kept choice too. An upgrade must not bring such a choice back. */
+    /**
+     * A flag that agrees with a choice must not uncover a wider one. In the release 0.4.0, the removal of a flag has ended a kept choice too. An upgrade must
+     * not bring such a choice back.
+     */
     private boolean wasChangedAfter(Choice choice) {
         String flag = choice.subject();
         boolean isGiven = COMPACTION.contains(flag) ? COMPACTION.stream().anyMatch(this::isSet) : isSet(flag);
-        return choice.scope() != Scope.UNTIL_RESTART && !base(flag).equals(choice.fact(Fact.BASE))
+        return choice.scope() != Scope.UNTIL_RESTART && !List.of(choice.fact(Fact.BASE), choice.value()).contains(base(flag))
                 && (isGiven || choice.scope() == Scope.KEPT && choice.author().isEmpty());
     }
 

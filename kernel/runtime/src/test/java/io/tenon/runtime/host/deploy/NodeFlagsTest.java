@@ -9,6 +9,7 @@ import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
 import io.tenon.api.deploy.ChoiceStatus.Standing;
 import io.tenon.runtime.plan.Choices;
 import java.io.IOException;
@@ -93,6 +94,24 @@ class NodeFlagsTest {
     void changedFlagOverridesAKeptValue() {
         assertEquals("the kept value of --mail-server has no effect: the flags were changed later, to 'a'", keep("mail-server", "b", ""));
         assertEquals("a", config.text("mail-server"));
+    }
+
+    private static Choices.Choice chosen(Scope scope, String value, String base) {
+        return new Choices.Choice(Choices.Kind.SETTING, "mail-server", value, Map.of(Choices.Fact.BASE, base)).by(scope, "alice");
+    }
+
+    @Test
+    void flagThatAgreesWithAKeptValueUncoversNoOtherChoice() {
+        flags.use(Choices.NONE.with(chosen(Scope.CLUSTER, "b", "a")).with(chosen(Scope.KEPT, "a", "(not set)")), Choices.NONE);
+        assertEquals("a", config.text("mail-server"));
+    }
+
+    @Test
+    void overriddenExceptionLeavesTheClustersProtection() {
+        declare(FIRST + "protects = true\n");
+        flags.use(Choices.NONE.with(chosen(Scope.CLUSTER, "b", "a")).with(chosen(Scope.EXCEPTION, "c", "(not set)")).with(chosen(Scope.KEPT, "d", "a")),
+                Choices.NONE);
+        assertEquals("b", config.text("mail-server"));
     }
 
     @Test
