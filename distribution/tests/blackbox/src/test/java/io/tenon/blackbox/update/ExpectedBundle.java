@@ -53,7 +53,6 @@ final class ExpectedBundle {
     private Optional<Boolean> keptState = Optional.empty();
     private Optional<Boolean> temporaryState = Optional.empty();
     private boolean flaggedWhenKept;
-    private boolean flagsChangedSinceKept;
     private boolean flagged;
     private boolean inProfile;
 
@@ -96,12 +95,9 @@ final class ExpectedBundle {
         return files.values().stream().filter(JarVariant::works).map(JarVariant::version).max(Comparator.naturalOrder());
     }
 
-    /** Whether the bundle runs; empty if both are allowed. */
+    /** Whether the bundle runs; empty if both are allowed. A flag that was set after a choice counts over it, and a removed one is no change. */
     private Optional<Boolean> lastingState() {
-        if (keptState.isEmpty() || (flagged && !flaggedWhenKept)) {
-            return configuredState();
-        }
-        return !flagsChangedSinceKept || keptState.equals(configuredState()) ? keptState : Optional.empty();
+        return keptState.isEmpty() || (flagged && !flaggedWhenKept) ? configuredState() : keptState;
     }
 
     private Optional<Boolean> configuredState() {
@@ -177,8 +173,8 @@ final class ExpectedBundle {
             }
             case ResetBundle _ -> {
                 keptJar = Optional.empty();
-                temporaryState = temporaryState.equals(keptState) ? Optional.empty() : temporaryState;
                 keptState = Optional.empty();
+                endTemporaryChoices();
             }
         }
     }
@@ -205,15 +201,12 @@ final class ExpectedBundle {
             keptState = state;
             temporaryState = Optional.empty();
             flaggedWhenKept = flagged;
-            flagsChangedSinceKept = false;
         }
     }
 
     void use(UseFlags flags) {
-        boolean nowInProfile = (bundle == TOP && !flags.profile().equals("minimal")) || (bundle == ROCKSDB && flags.profile().equals("full"));
-        flagsChangedSinceKept |= flagged != flags.flagged().contains(bundle) || inProfile != nowInProfile;
+        inProfile = (bundle == TOP && !flags.profile().equals("minimal")) || (bundle == ROCKSDB && flags.profile().equals("full"));
         flagged = flags.flagged().contains(bundle);
-        inProfile = nowInProfile;
     }
 
     void upgrade(Version version) {

@@ -96,7 +96,7 @@ final class OperatorGenerator {
         if (expected.of(engine).mustRun() && expected.engine() != engine) {
             add(new SwapEngine(engine));
         }
-        if (expected.of(engine).hasKeptChoice() && !expected.of(engine).hasTemporaryChoice()) {
+        if (expected.of(engine).hasKeptChoice()) {
             add(new ResetBundle(engine));
         }
         expected.of(engine).files().keySet().forEach(file -> add(new RemoveJar(engine, file)));
@@ -167,7 +167,7 @@ final class OperatorGenerator {
 
     private Optional<OperatorStep> command(OperatedBundle bundle, Scope lifetime) {
         ExpectedBundle state = expected.of(bundle);
-        if (state.hasKeptChoice() && !state.hasTemporaryChoice() && chance(35)) {
+        if (state.hasKeptChoice() && chance(35)) {
             return Optional.of(new ResetBundle(bundle));
         }
         if (chance(40)) {
