@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.tenon.blackbox.rollout.RolloutCluster;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import io.tenon.testkit.TestEffort;
@@ -102,16 +104,48 @@ class ReleasedDirectoriesIT {
     void choicesOfAReleaseStayInForce() throws Exception {
         try (TenonServer server = TenonServer.start(unpack("863b0cd7", "choices"), "--name", "choices", "--tenon-rollout=insecure");
                 V2Client http = new V2Client(server.endpoint())) {
-            String shown = server.shell().runAll(List.of("config", "choices")).ok().replaceAll(" +", " ");
+            String shown = server.shell().run("config").ok().replaceAll(" +", " ");
             for (String line : List.of("max-txn-ops 200 ", "quota-backend-bytes 3221225472 ", "tenon-protect /app/ ", "snapshot-count 5000 ",
-                    "raft-prevote stop\n")) {
+                    "pre-vote false ")) {
                 assertTrue(shown.contains("\n" + line), line + " in " + shown);
             }
+            assertEquals(List.of("api-v2 start: cluster", "max-txn-ops set 200: member", "notes start: member", "notes update 1.0.0: member",
+                    "quota-backend-bytes set 3221225472: cluster", "raft-prevote stop: member", "snapshot-count set 5000: member (rollout)",
+                    "tenon-protect set /app/: cluster"), choices(server));
             assertEquals(200, http.send(V2Client.Call.get("/v2/keys/")).status());
             assertEquals("hello", http.send(V2Client.Call.get("/api/notes/greeting")).body());
             Await.value("the cluster's choices", () -> server.shell().run("rollout status").output(),
                     status -> status.startsWith("No differences; 1 of 1") && status.contains("tenon-protect"));
+            assertScopesDecide(server, http);
         }
+    }
+
+    /** The release has stored all choices as kept ones. Each must now behave as one of its true scope. */
+    private static void assertScopesDecide(TenonServer server, V2Client http) throws InterruptedException {
+        List<String> before = choices(server);
+        for (String name : List.of("api-v2", "quota-backend-bytes", "snapshot-count", "tenon-protect")) {
+            CommandResult reset = server.shell().run("choices reset", name);
+            assertTrue(reset.exitCode() == 1 && reset.output().replaceAll("\\s+", " ").contains("rollout reset " + name), reset::output);
+        }
+        assertEquals(before, choices(server));
+
+        server.shell().run("rollout set quota-backend-bytes=4GiB tenon-protect=/other/ max-txn-ops=300 enable-v2=false" + RolloutCluster.NOW).ok();
+        server.shell().run("rollout set snapshot-count=6000 --member choices" + RolloutCluster.NOW).ok();
+        assertEquals(404, http.send(V2Client.Call.get("/v2/keys/")).status());
+        assertEquals(List.of("4294967296", "/other/", "6000", "200"),
+                Stream.of("quota-backend-bytes", "tenon-protect", "snapshot-count", "max-txn-ops").map(flag -> setting(server, flag)).toList());
+        server.shell().run("choices reset max-txn-ops").ok();
+        assertEquals("300", setting(server, "max-txn-ops"));
+    }
+
+    private static List<String> choices(TenonServer server) {
+        return JsonParser.parseString(server.shell().run("choices --json").ok()).getAsJsonObject().getAsJsonArray("choices").asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .map(row -> row.get("name").getAsString() + " " + row.get("choice").getAsString() + ": " + row.get("scope").getAsString()).sorted().toList();
+    }
+
+    private static String setting(TenonServer server, String flag) {
+        return JsonParser.parseString(server.shell().run("config", flag, "--json").ok()).getAsJsonObject().get("value").getAsString();
     }
 
     /** The process that wrote the mvstore directory of 52d3882 was killed. The others stopped in order. */
