@@ -12,10 +12,10 @@ import io.tenon.servers.FreePorts;
 import io.tenon.servers.JarSigning;
 import io.tenon.servers.ServerProcess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -37,21 +37,40 @@ class ArchiveRollbackIT extends UpgradeStory {
     private static final String FIX = PreviousRelease.VERSION + ".fix1";
     /** The cluster's choice for {@code watch}. No release supersedes it, but it runs only on the release that it was built for. */
     private static final String OWN_VERSION = "99.0.0";
+    private static final String PROTECTED = "/app/";
+    /** The first member gets this value as its flag together with the new release, and loses it when it goes back. */
+    private static final String PROTECTED_BY_FLAG = "/app/,/more/";
+    /** An added bundle that was built against the previous release. */
+    private static final Path NOTES = Path.of("../tests/blackbox/src/test/resources/released/863b0cd7/notes.jar");
 
     @TempDir
     private Path folder;
     private final List<Host> hosts = new ArrayList<>();
     private JarSigning key;
+    /** The cluster's choice for {@code max-txn-ops}. */
+    private int maxTxnOps;
 
     private record Host(Path root, String clientUrl, ServerProcess member) {
+        String name() {
+            return root.getFileName().toString();
+        }
+
+        boolean isUpgraded() {
+            try {
+                return root.resolve("opt/tenon").toRealPath().endsWith("tenon-" + Packages.VERSION);
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        }
     }
 
     /**
-     * The state of a member that {@link #makeChoices} changes. The rollouts choose the first three, and the first member keeps the others by itself.
+     * The state of a member that {@link #makeChoices} changes. The rollouts choose the first five, and the first member keeps the others by itself. The
+     * quota of the second member is an exception.
      *
      * @param zstd the version of the bundle, or an empty text if it does not run. The same holds for the other bundles.
      */
-    private record Effects(String maxTxnOps, String watch, String zstd, String quotaBytes, String lease, String console) {
+    private record Effects(String maxTxnOps, String protect, String notes, String watch, String zstd, String quotaBytes, String lease, String console) {
     }
 
     @BeforeEach
@@ -104,25 +123,24 @@ class ArchiveRollbackIT extends UpgradeStory {
         List<String> back = blocks("Going back on hosts", 2);
         try (WriteLoad load = new WriteLoad(arguments -> etcdctl(arguments.toArray(String[]::new)))) {
             makeChoices();
-            assertChoicesHold("200", PreviousRelease.VERSION, OWN_VERSION, FIX);
+            assertChoicesHold();
             deleteAndCompact("/before/");
+            lead(hosts.getLast());
             String status = run(upgrade.getFirst().replace("https://10.0.0.1:2379", hosts.getFirst().clientUrl()));
-            String leader = find("\\| (https://\\S+) .* true \\|", status);
-            changeEach(hosts.stream().sorted(Comparator.comparing(each -> each.clientUrl().equals(leader))).toList(), upgrade.subList(1, 3), load);
+            assertEquals(hosts.getLast().clientUrl(), find("\\| (https://\\S+) .* true \\|", status));
+            changeEach(hosts.subList(0, 1), upgrade.subList(1, 3), load);
+            rollOutUnderEachRelease();
+            changeEach(hosts.subList(1, 3), upgrade.subList(1, 3), load);
             assertAllRun(Packages.VERSION);
             assertHashesAgree(run(upgrade.getLast()));
             assertUndoneFromTheBin("/before/");
-            assertChoicesHold("200", Packages.VERSION, Packages.VERSION, Packages.VERSION);
-            rollOut("set max-txn-ops=300");
+            chooseMaxTxnOps(hosts.getFirst(), 300);
             deleteAndCompact("/upgraded/");
             // The previous release then has to recover from a base that this build has written.
             tenon("shell", "-c", "backup save").ok();
 
-            changeEach(hosts.subList(0, 1), back, load);
-            awaitTransports(hosts.get(1), Map.of("mvstore", "zstd", "bolt", "zstd"));
-            changeEach(hosts.subList(1, 3), back, load);
+            changeEach(hosts, back, load);
             assertAllRun(PreviousRelease.VERSION);
-            assertChoicesHold("300", PreviousRelease.VERSION, OWN_VERSION, FIX);
             assertHashesAgree(run(upgrade.getLast()));
             assertUndoneFromTheBin("/upgraded/");
             load.assertNothingIsLost();
@@ -139,13 +157,28 @@ class ArchiveRollbackIT extends UpgradeStory {
         try (WriteLoad load = new WriteLoad(arguments -> etcdctl(arguments.toArray(String[]::new)))) {
             changeEach(hosts, upgrade.subList(1, 3), load);
             assertAllRun(Packages.VERSION);
-            assertChoicesHold("300", Packages.VERSION, Packages.VERSION, Packages.VERSION);
-            rollOut("undo");
-            assertChoicesHold("200", Packages.VERSION, Packages.VERSION, Packages.VERSION);
+            rollOut(hosts.getFirst(), "undo");
+            maxTxnOps = 220;
+            assertChoicesHold();
             assertHashesAgree(run(upgrade.getLast()));
             load.assertNothingIsLost();
             assertEquals(List.of(), load.failures());
         }
+    }
+
+    /** Only the first member has the new release. Each command comes from a member of the other release than the leader's. */
+    private void rollOutUnderEachRelease() {
+        lead(hosts.getFirst());
+        chooseMaxTxnOps(hosts.getLast(), 210);
+        assertChoicesHold();
+        lead(hosts.getLast());
+        chooseMaxTxnOps(hosts.getFirst(), 220);
+        assertChoicesHold();
+    }
+
+    private void lead(Host host) {
+        String id = find("(?m)^(\\w+), started, " + host.name() + ",", etcdctl("member", "list").ok());
+        Await.value("the leadership of " + host.name(), () -> etcdctl("move-leader", id), result -> result.exitCode() == 0);
     }
 
     /** @param blocks the commands for a host, and those that then wait on the workstation */
@@ -154,13 +187,17 @@ class ArchiveRollbackIT extends UpgradeStory {
             runOn(host, blocks.getFirst());
             run(blocks.getLast());
             load.awaitProgress();
+            assertChoicesHold();
         }
     }
 
     private void makeChoices() throws IOException {
-        rollOut("set max-txn-ops=200");
-        rollOut("deploy " + patch("watch", OWN_VERSION));
-        rollOut("start transport-zstd");
+        Host first = hosts.getFirst();
+        chooseMaxTxnOps(first, 200);
+        rollOut(first, "set tenon-protect=" + PROTECTED);
+        rollOut(first, "set quota-backend-bytes=2GiB --member " + hosts.get(1).name());
+        rollOut(first, "deploy " + patch("watch", OWN_VERSION) + " " + key.signAs(NOTES, "1.0.0", folder.resolve("notes.jar")));
+        rollOut(first, "start transport-zstd");
         tenon("shell", "-c", "config set quota-backend-bytes=1GiB --keep").ok();
         tenon("shell", "-c", "update lease " + patch("lease", FIX) + " --keep").ok();
         tenon("shell", "-c", "stop console --keep").ok();
@@ -171,30 +208,52 @@ class ArchiveRollbackIT extends UpgradeStory {
         return key.signAs(shipped, version, Files.createTempFile(folder, bundle, ".jar"));
     }
 
-    /** Each member first has to learn that the others are ready. */
-    private void rollOut(String change) {
-        hosts.forEach(host -> Await.value("rollouts on " + host.root(), () -> tenon(host, "shell", "-c", "rollout status").output(),
-                status -> status.lines().filter(line -> line.strip().endsWith("takes part")).count() == hosts.size()));
-        tenon("shell", "-c", "rollout " + change + " --yes --observe 1s").ok();
+    private void chooseMaxTxnOps(Host shell, int value) {
+        rollOut(shell, "set max-txn-ops=" + value);
+        maxTxnOps = value;
     }
 
-    private void assertChoicesHold(String maxTxnOps, String version, String watch, String lease) {
-        awaitEffects(hosts.getFirst(), new Effects(maxTxnOps, watch, version, "1073741824", lease, ""));
-        hosts.subList(1, 3).forEach(host -> awaitEffects(host, new Effects(maxTxnOps, watch, version, "0", version, version)));
+    /** Each member first has to learn that the others are ready. */
+    private void rollOut(Host shell, String change) {
+        hosts.forEach(host -> Await.value("rollouts on " + host.root(), () -> tenon(host, "shell", "-c", "rollout status").output(),
+                status -> status.lines().filter(line -> line.strip().endsWith("takes part")).count() == hosts.size()));
+        tenon(shell, "shell", "-c", "rollout " + change + " --yes --observe 1s").ok();
+    }
+
+    private void assertChoicesHold() {
+        for (Host host : hosts) {
+            Effects expected = expectedEffects(host);
+            // A member starts its console after it serves.
+            Await.value(expected + " on " + host.root(), () -> effects(host), expected::equals);
+            for (String prefix : expected.protect().split(",", -1)) {
+                run("""
+                        export ETCDCTL_ENDPOINTS=%s
+                        etcdctl put %2$sa kept
+                        etcdctl put %2$sb kept
+                        (etcdctl del --prefix %2$s 2>&1 || true) | grep 'allows single keys only'""".formatted(host.clientUrl(), prefix));
+            }
+        }
         awaitTransports(hosts.get(1), Map.of("mvstore", "zstd", "bolt", "zstd"));
     }
 
-    /** A member starts its console after it serves. */
-    private void awaitEffects(Host host, Effects expected) {
-        Await.value(expected + " on " + host.root(), () -> effects(host), expected::equals);
+    private Effects expectedEffects(Host host) {
+        String version = host.isUpgraded() ? Packages.VERSION : PreviousRelease.VERSION;
+        String watch = host.isUpgraded() ? version : OWN_VERSION;
+        String chosen = String.valueOf(maxTxnOps);
+        if (!host.equals(hosts.getFirst())) {
+            return new Effects(chosen, PROTECTED, "1.0.0", watch, version, host.equals(hosts.get(1)) ? "2147483648" : "0", version, version);
+        }
+        return new Effects(chosen, host.isUpgraded() ? PROTECTED_BY_FLAG : PROTECTED, "1.0.0", watch, version, "1073741824",
+                host.isUpgraded() ? version : FIX, "");
     }
 
     private Effects effects(Host host) {
         Map<String, String> flags = column(rows(host, "config --all", "flags"), "flag", "value");
         Map<String, String> running = column(rows(host, "bundles", "bundles").filter(row -> row.get("state").getAsString().equals("active")),
                 "name", "version");
-        return new Effects(flags.get("max-txn-ops"), running.getOrDefault("watch", ""), running.getOrDefault("transport-zstd", ""),
-                flags.get("quota-backend-bytes"), running.getOrDefault("lease", ""), running.getOrDefault("console", ""));
+        return new Effects(flags.get("max-txn-ops"), flags.get("tenon-protect"), running.getOrDefault("notes", ""), running.getOrDefault("watch", ""),
+                running.getOrDefault("transport-zstd", ""), flags.get("quota-backend-bytes"), running.getOrDefault("lease", ""),
+                running.getOrDefault("console", ""));
     }
 
     private void awaitTransports(Host host, Map<String, String> expected) {
@@ -235,7 +294,7 @@ class ArchiveRollbackIT extends UpgradeStory {
     private void playSystemctl(Host host, String line) {
         ServerProcess member = host.member();
         if (line.equals("systemctl start tenon")) {
-            member.launch();
+            member.launch(host.equals(hosts.getFirst()) && host.isUpgraded() ? List.of("--tenon-protect=" + PROTECTED_BY_FLAG) : List.of());
             member.awaitReady(ChartRelease.TIMEOUT);
             return;
         }
