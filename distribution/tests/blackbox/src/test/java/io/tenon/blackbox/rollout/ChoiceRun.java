@@ -207,7 +207,8 @@ final class ChoiceRun implements AutoCloseable {
     private static boolean refusesDeletion(EtcdClient client, String prefix) {
         Stream.of("1", "2").forEach(key -> Await.value("a put", () -> client.put(prefix + key, EtcdClient.ZERO), reply -> reply.isOk()));
         return refuses(client, "KV/DeleteRange",
-                DeleteRangeRequest.newBuilder().setKey(EtcdClient.bytes(prefix)).setRangeEnd(EtcdClient.bytes(prefix + "9")).build(), "allows single keys only");
+                DeleteRangeRequest.newBuilder().setKey(EtcdClient.bytes(prefix)).setRangeEnd(EtcdClient.bytes(prefix + "9")).build(),
+                "allows single keys only");
     }
 
     /** Any other error, as during an election, tells nothing. */
