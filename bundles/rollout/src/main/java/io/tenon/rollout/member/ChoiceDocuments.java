@@ -67,11 +67,9 @@ public record ChoiceDocuments(ClusterChoices accepted, List<PlannedBundle> bundl
         return !isShipped.test(bundle) && accepted.entries().stream().anyMatch(entry -> entry.subject().equals(ChoiceSubject.jar(bundle)));
     }
 
-    /** A copy needs the choice that turns the backup off, or its flags would turn it on. */
+    /** A copy needs the choice that turns the backup off, and the retentions: its flags may turn the backup on, and must remove no more than before. */
     private static boolean isTarget(Entry entry) {
-        String flag = entry.subject().name();
-        return entry.subject().kind() == Kind.SETTING && DeclaredFlags.owner(flag).equals(Optional.of(BACKUP))
-                && !(BACKUP_SWITCHES.contains(flag) && entry.value().matches("|0s?"));
+        return entry.subject().kind() == Kind.SETTING && BACKUP_SWITCHES.contains(entry.subject().name()) && !entry.value().matches("|0s?");
     }
 
     private Rule rule(Entry entry, String group) {

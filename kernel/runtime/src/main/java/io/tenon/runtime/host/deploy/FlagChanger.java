@@ -169,7 +169,7 @@ record FlagChanger(Supervisor supervisor, PlanState state, LiveFlagRegistry live
             NodeConfig atNextStart = state.flags.chosen().with(stored).config();
             plan.bundles().values().stream().filter(entry -> changesKept && told.stream().anyMatch(flag -> DeclaredFlags.reads(entry.jar().name().text(), flag)))
                     .forEach(entry -> declaration(entry).ifPresent(declared -> supervisor.updater.checkFlags(entry.jar(), declared, atNextStart)));
-            RetentionWait.record(former, next, Instant.now());
+            recordRetentions(former, next, stored);
             tell(told);
             for (Plan.Entry entry : plan.bundles().values().stream().filter(one -> needsRestart(one, changed)).toList()) {
                 BundleJar jar = supervisor.contents.current(entry.jar().symbolicName()).orElse(entry.jar());
@@ -196,6 +196,18 @@ record FlagChanger(Supervisor supervisor, PlanState state, LiveFlagRegistry live
                 Secrets.shown(flag, before.get(flag)), Secrets.shown(flag, next.text(flag))));
         return new DeployOutcome.Done(told.isEmpty() ? "no flag has changed" : "in force: --" + String.join(", --", told),
                 Duration.ofNanos(System.nanoTime() - begunNanos));
+    }
+
+    /** A temporary change and the end of a trial have to work on a full disk too. */
+    private void recordRetentions(NodeConfig former, NodeConfig next, Choices stored) throws IOException {
+        try {
+            RetentionWait.record(former, next, Instant.now());
+        } catch (IOException unwritable) {
+            if (!stored.equals(state.inventory.saved())) {
+                throw unwritable;
+            }
+            LOG.warn("the former retention cannot be recorded, so the shorter one applies at once reason=\"{}\"", unwritable.toString());
+        }
     }
 
     /** Gives the values in force to the readers that follow them in place. */

@@ -173,6 +173,16 @@ class FlagChangerTest extends BundleUpdaterFixture {
     }
 
     @Test
+    void trialOfALongerRetentionEndsOnAnUnwritableDisk() throws IOException {
+        add("org.a", "1.0.0", "retentions = mail-keep\n[mail-keep]\nhelp = x\ntype = count\ndefault = 7\n");
+        done(choices.tryOut(setting("mail-keep", "30", Scope.CLUSTER)));
+        Files.createDirectories(temp.resolve(RetentionWait.FILE).resolve("in the way"));
+        done(choices.endTrial(Set.of(new Subject(Kind.SETTING, "mail-keep"))));
+        assertFalse(choices.set(Map.of("mail-keep", "1"), KEPT).isDone());
+        assertEquals("7", config.text("mail-keep"));
+    }
+
+    @Test
     void bundleRestartsOnceForATrialThatIsThenAdopted() throws IOException {
         add("org.a", "1.0.0", MAIL);
         assertEquals(List.of("sets --mail-server from 'a' to 'b'", "restarts org.a"), steps(setting("mail-server", "b", Scope.CLUSTER)));
