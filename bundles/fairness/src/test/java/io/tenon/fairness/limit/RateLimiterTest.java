@@ -82,7 +82,7 @@ class RateLimiterTest {
     void trialOfARolloutDoesNotWaitBehindRoot() {
         limit("*=1/s");
         calls("root", Kind.LIST, 100);
-        List<Boolean> passed = Stream.of(0, 40312).map(port -> new Client(Client.Edge.GRPC, "root", "tenon-rollout", Client.LOCAL_HOST, port))
+        List<Boolean> passed = Stream.of(0, 40312).map(port -> new Client(Client.Edge.GRPC, "root", Client.TRIAL_NAME, Client.LOCAL_HOST, port))
                 .map(client -> new ClientCall(client, Kind.WRITE, "", List.of(), "", 10, timer.nowNanos(), OptionalLong.empty()))
                 .map(call -> RecordedReply.<CallPermit>of(reply -> limiter.admit(call, reply)).done()).toList();
         assertEquals(List.of(true, false), passed, "the trial, and a real connection with its name");

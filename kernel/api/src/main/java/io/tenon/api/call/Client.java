@@ -12,7 +12,7 @@ public record Client(Edge edge, String user, String certificate, String host, lo
     /** The host of a client that uses a socket file, or runs in this process. */
     public static final String LOCAL_HOST = "local";
     /** The name under which a member calls itself during the trial of a rollout. It logs no user in. */
-    public static final String TRIAL_NAME = "tenon-rollout";
+    public static final String TRIAL_NAME = "tenon-trial";
 
     /** The protocol by which a call has come. {@code OTHER} is that of a bundle that is no part of Tenon. */
     public enum Edge { GRPC, JSON, V2, CONSOLE, SHELL, OTHER }

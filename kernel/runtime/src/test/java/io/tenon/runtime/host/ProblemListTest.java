@@ -61,7 +61,7 @@ class ProblemListTest {
         assertEquals(1, calls.get());
         release.complete(List.of());
         while (!source.begin().get().problems().isEmpty()) {
-            Thread.yield();
+            Thread.onSpinWait();
         }
     }
 
