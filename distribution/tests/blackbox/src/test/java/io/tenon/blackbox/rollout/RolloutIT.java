@@ -227,6 +227,9 @@ class RolloutIT {
             FileTree.remove(cluster.server(name).dataDirectory());
             String report = TenonUtil.run("recover", backup, "--data-dir", cluster.server(name).dataDirectory(), "--name", name).ok();
             assertTrue(report.matches("(?s).*jar of notes [^\n]*SET ASIDE.*jar of trouble [^\n]*WAIT.*"), report);
+        }
+        // Two members that run would begin a timeline, from which the third would be recovered.
+        for (String name : List.of("m1", "m2", "m3")) {
             cluster.launch(name, SMALL_QUOTA);
         }
         cluster.servers().forEach(RolloutIT::awaitMissingJar);
