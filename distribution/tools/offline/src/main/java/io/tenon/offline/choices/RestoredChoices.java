@@ -32,7 +32,7 @@ public final class RestoredChoices {
     private final List<OriginalTarget> targets = new ArrayList<>();
     private Optional<String> copyReason = Optional.empty();
 
-    /** @param members the folders {@code member} among the sources */
+    /** @param members the folders of the sources that are data directories */
     RestoredChoices(SavedChoices saved, List<Choice> leftOut, List<Path> members, List<String> notes) {
         this.saved = saved;
         this.leftOut = leftOut;
