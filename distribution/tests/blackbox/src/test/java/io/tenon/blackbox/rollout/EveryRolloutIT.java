@@ -68,7 +68,7 @@ class EveryRolloutIT {
 
     @BeforeEach
     void start() throws IOException {
-        collector = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+        collector = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         startMember();
     }
 
