@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps a recovered member out of the target of a restored choice, if the original cluster has written there since the recovery. The original then lives, and
- * this member is a copy with its addresses (ADR 101). The check ends when it has passed once. Thread-safe; blocks on the target.
+ * Keeps a recovered member out of the target of a restored choice, if it is a copy (ADR 101): the recovery has said so, or the original cluster has
+ * written there since. The check ends when it has passed once. Thread-safe; blocks on the target.
  */
 final class OriginCheck {
     private static final String NAME = Path.of(BackupReader.ORIGIN_FILE).getFileName().toString();
@@ -29,6 +29,10 @@ final class OriginCheck {
         List<String> lines = hasPassed ? List.of() : flags.memory().read(NAME).orElse("").lines().toList();
         if (!lines.isEmpty() && lines.getFirst().equals(flags.settings().url().toASCIIString())) {
             Path file = flags.memory().folder().resolve(NAME);
+            if (lines.contains("copy")) {
+                throw new IOException("this cluster was recovered as a copy of the one that owns this target. Give it its own target with "
+                        + "'rollout set tenon-backup-url=URL'. If it replaces the original, delete " + file + " on each member");
+            }
             for (String line : lines.subList(1, lines.size())) {
                 String[] fields = line.split(" ", -1);
                 Optional<Timeline.Name> name = Timeline.Name.parse(fields[0]).filter(_ -> fields.length == 2 && fields[1].matches("\\d{1,18}"));

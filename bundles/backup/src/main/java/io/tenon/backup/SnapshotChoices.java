@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The cluster's choices beside scheduled snapshots, whose own format has no place for them. Each snapshot has those of its time. The newest one also has any
- * later ones, because a rollout does not wait for the next snapshot. Used by one thread; blocks on the disk.
+ * The cluster's choices beside scheduled snapshots, whose own format has no place for them. Each snapshot has those of its time. It also has the last ones
+ * before the next snapshot, because a rollout does not wait for that, and that snapshot may be damaged. Used by one thread; blocks on the disk.
  */
 final class SnapshotChoices {
     private final SnapshotFolder folder;
@@ -26,10 +26,6 @@ final class SnapshotChoices {
     void onSaved(Path snapshot, Optional<ByteString> document) throws IOException {
         saved = Optional.empty();
         ChoiceFiles.write(ChoiceFiles.beside(snapshot), document);
-        // A member that does not know the choices at the moment keeps the newest ones that it has saved.
-        for (Saved any : document.isPresent() ? folder.list() : List.<Saved>of()) {
-            Files.deleteIfExists(ChoiceFiles.laterBeside(any.file()));
-        }
         saved = document;
     }
 

@@ -186,6 +186,10 @@ class ContinuousBackupTest {
         Await.value("the problem", () -> backup.status().problems(), problems -> problems.toString().contains("has grown since the recovery"));
         assertEquals(Optional.empty(), storedChoices());
 
+        flags.memory().write("origin", target.url() + "\ncopy\n");
+        Await.value("the problem", () -> backup.status().problems(), problems -> problems.toString().contains("was recovered as a copy"));
+        assertEquals(Optional.empty(), storedChoices());
+
         flags.memory().write("origin", timeline + revision + "\n");
         Await.value("the choices", this::storedChoices, Optional::isPresent);
         assertEquals(Optional.empty(), flags.memory().read("origin"));

@@ -140,7 +140,8 @@ class SnapshotFolderTest {
 
         choices.onSaved(folder.save(SnapshotFolderTest::database, NOON.plusSeconds(1)).file(), late);
         new SnapshotChoices(folder).follow(late);
-        assertEquals(List.of("m-20260102T120000Z.db", "m-20260102T120000Z.db.choices", "m-20260102T120001Z.db", "m-20260102T120001Z.db.choices"), names());
+        assertEquals(List.of("m-20260102T120000Z.db", "m-20260102T120000Z.db.choices", "m-20260102T120000Z.db.later.choices",
+                "m-20260102T120001Z.db", "m-20260102T120001Z.db.choices"), names());
         folder.keep(List.of(new SnapshotFolder.Newest(1, NOON.plusSeconds(1))), NOON.plusSeconds(1));
         assertEquals(List.of("m-20260102T120001Z.db", "m-20260102T120001Z.db.choices"), names());
     }

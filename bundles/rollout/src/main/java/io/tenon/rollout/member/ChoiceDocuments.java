@@ -73,7 +73,8 @@ public record ChoiceDocuments(ClusterChoices accepted, List<PlannedBundle> bundl
     }
 
     private Rule rule(Entry entry, String group) {
-        if (isOverridden.test(entry)) {
+        // The new members' flags decide again, as they would on the original. Only a target may have been replaced for a leak.
+        if (isTarget(entry) && isOverridden.test(entry)) {
             return Rule.OVERRIDDEN;
         }
         return isTarget(entry) ? Rule.TARGET : !group.isEmpty() && isAdded(group) && !isAwaited(group) ? Rule.WITH_JAR : Rule.ALWAYS;

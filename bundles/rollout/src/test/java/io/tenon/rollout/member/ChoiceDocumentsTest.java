@@ -76,6 +76,11 @@ class ChoiceDocumentsTest {
     }
 
     @Test
+    void overriddenProtectionIsRestored() {
+        assertEquals(List.of("setting/tenon-protect ALWAYS"), rules(new Entry(ChoiceSubject.setting("tenon-protect"), "", "overridden")));
+    }
+
+    @Test
     void overriddenChoiceIsMarkedAndAStoppedBackupIsNoTarget() {
         assertEquals(List.of("setting/tenon-backup-url OVERRIDDEN backup", "setting/tenon-snapshot-every ALWAYS", "setting/tenon-snapshot-every TARGET backup"),
                 rules(new Entry(ChoiceSubject.setting("tenon-backup-url"), "", "overridden"), new Entry(ChoiceSubject.setting("tenon-snapshot-every"), "", "0s"),

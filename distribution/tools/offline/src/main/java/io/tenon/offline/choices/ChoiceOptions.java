@@ -63,11 +63,14 @@ public final class ChoiceOptions {
                 throw CommandException.badArguments("--without-choice: " + newest.get().name() + " has no choice for " + name);
             }
         }
-        lines.add((saved.choices().isEmpty() ? "the cluster had none, as " : "as ") + newest.get().name() + " has them after rollout " + saved.number());
+        lines.add(saved.choices().isEmpty() ? "the cluster had none at the time of " + newest.get().name()
+                : "as " + newest.get().name() + " has them after rollout " + saved.number());
         List<Choice> named = saved.choices().stream().filter(choice -> leftOut.stream().anyMatch(name -> isNamed(choice, name, saved))).toList();
         var restored = new RestoredChoices(saved, named, origins.stream().flatMap(origin -> origin.member().stream()).toList(), lines);
-        if (isCopy || !saved.hasPeerUrls(peerUrls)) {
-            restored.declareCopy(isCopy ? "this is a copy" : "the members have other peer URLs");
+        if (isCopy) {
+            restored.declareCopy("this is a copy");
+        } else if (!saved.hasPeerUrls(peerUrls)) {
+            restored.suspectCopy("the members have other peer URLs");
         }
         return restored;
     }

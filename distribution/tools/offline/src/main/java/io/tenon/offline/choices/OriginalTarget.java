@@ -65,4 +65,9 @@ record OriginalTarget(String url, SortedMap<String, Long> revisions, boolean gro
         return BackupUrl.parse(url).toASCIIString() + "\n"
                 + revisions.entrySet().stream().map(last -> last.getKey() + " " + last.getValue() + "\n").collect(Collectors.joining());
     }
+
+    /** The content of that file for a cluster that is known to be a copy. */
+    static String textOfCopy(String url) {
+        return BackupUrl.parse(url).toASCIIString() + "\ncopy\n";
+    }
 }

@@ -31,6 +31,7 @@ public final class RestoredChoices {
     private final List<String> notes;
     private final List<OriginalTarget> targets = new ArrayList<>();
     private Optional<String> copyReason = Optional.empty();
+    private boolean isCopy;
 
     /** @param members the folders of the sources that are data directories */
     RestoredChoices(SavedChoices saved, List<Choice> leftOut, List<Path> members, List<String> notes) {
@@ -44,17 +45,24 @@ public final class RestoredChoices {
         return new RestoredChoices(new SavedChoices(0, List.of(), List.of()), List.of(), List.of(), notes);
     }
 
+    /** The original lives, so the members never upload to its target, whatever chooses that later. */
     void declareCopy(String reason) {
+        suspectCopy(reason);
+        isCopy = true;
+    }
+
+    /** The members may replace the original. They upload to its target if the operator chooses it again, unless the original has written there since. */
+    void suspectCopy(String reason) {
         copyReason = Optional.of(reason);
     }
 
-    /** The targets to which the members would upload. */
+    /** The targets of the original to which the members might upload. */
     List<String> backupUrls() {
-        return backupChoices().map(Choice::value).distinct().toList();
+        return isCopy ? List.of() : backupChoices().map(Choice::value).distinct().toList();
     }
 
     private Stream<Choice> backupChoices() {
-        return given().stream().filter(choice -> choice.rule() == Rule.TARGET && choice.subject().equals(BACKUP_URL));
+        return saved.choices().stream().filter(choice -> !leftOut.contains(choice) && choice.rule() == Rule.TARGET && choice.subject().equals(BACKUP_URL));
     }
 
     void note(OriginalTarget target) {
@@ -134,9 +142,11 @@ public final class RestoredChoices {
         // An exception follows the choice for all members.
         Optional<String> url = backupChoices().filter(choice -> choice.member().isEmpty() || choice.member().equals(name)).reduce((_, own) -> own)
                 .map(Choice::value);
-        for (OriginalTarget target : targets.stream().filter(one -> url.equals(Optional.of(one.url()))).toList()) {
+        Optional<String> origin = url.flatMap(chosen -> isCopy ? Optional.of(OriginalTarget.textOfCopy(chosen))
+                : targets.stream().filter(target -> target.url().equals(chosen)).map(OriginalTarget::text).findFirst());
+        if (origin.isPresent()) {
             create(member, Path.of(BackupReader.ORIGIN_FILE).getParent().toString());
-            ChoiceFiles.write(member.resolve(BackupReader.ORIGIN_FILE), Optional.of(ByteString.copyFromUtf8(target.text())));
+            ChoiceFiles.write(member.resolve(BackupReader.ORIGIN_FILE), origin.map(ByteString::copyFromUtf8));
         }
     }
 

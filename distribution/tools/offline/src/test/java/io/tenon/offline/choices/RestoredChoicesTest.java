@@ -77,6 +77,7 @@ class RestoredChoicesTest {
         assertSays(recover(snapshot, "moved", "--initial-advertise-peer-urls", "http://127.0.0.1:1"), "/backups: SET ASIDE, because the members have other");
         assertEquals("setting/tenon-backup-url SET_ASIDE", given("declared").getLast());
         assertEquals(given("declared"), given("moved"));
+        assertEquals("file:///backups\ncopy\n", Files.readString(folder.resolve("declared/member").resolve(BackupReader.ORIGIN_FILE)));
     }
 
     @Test
