@@ -348,10 +348,13 @@ final class ChangeBuilder {
         Rollout target = UndoTarget.find(view.record(), arguments.number());
         undoes = target.request().number();
         List<ChoiceEdit> changes = UndoTarget.changes(target);
-        changes.forEach(edit -> edit(edit.subject(), edit.member(), edit.before()));
+        // With its former origin, a choice that a changed flag had overridden is overridden again.
+        changes.forEach(edit -> edits.put(List.of(edit.subject(), edit.member()),
+                accepted.edit(edit.subject(), edit.member(), edit.before()).from(edit.formerOrigin())));
         if (changes.isEmpty()) {
             // The history still has to mark it as undone. A later rollout may have changed its subjects.
-            target.request().edits().forEach(edit -> choose(edit.subject(), edit.member(), accepted.find(edit.subject(), edit.member())));
+            target.request().edits().stream().map(edit -> accepted.edit(edit.subject(), edit.member(), accepted.find(edit.subject(), edit.member())))
+                    .forEach(same -> edits.put(List.of(same.subject(), same.member()), same.from(same.formerOrigin())));
         }
         notes.add("This reverses rollout " + undoes + " of " + target.request().author() + ": " + target.request().command());
         view.record().history().stream().skip(view.record().history().size() - 1L).filter(last -> last.failure().isPresent() && arguments.number().isEmpty())

@@ -32,9 +32,9 @@ final class UndoTarget {
         return target;
     }
 
-    /** The edits of a rollout that have given a choice another value. */
+    /** The edits of a rollout that have given a choice another value, or have let it override a changed flag. */
     static List<ChoiceEdit> changes(Rollout rollout) {
-        return rollout.request().edits().stream().filter(ChoiceEdit::changesChoice).toList();
+        return rollout.request().edits().stream().filter(ChoiceEdit::hasEffect).toList();
     }
 
     private static boolean isSameChoice(ChoiceEdit one, ChoiceEdit other) {

@@ -56,6 +56,11 @@ public record ChoiceSubject(Kind kind, String name) implements Comparable<Choice
         return new ChoiceSubject(Kind.STATE, bundle);
     }
 
+    /** True if the configuration can set this subject, so that a later flag counts over its choice. */
+    boolean hasFlag() {
+        return kind == Kind.SETTING || kind == Kind.STATE;
+    }
+
     /** The state of a bundle in the place of its switch, such as {@code api-v2} for {@code enable-v2}; otherwise this subject. */
     public ChoiceSubject withoutSwitch() {
         return kind == Kind.SETTING ? DeclaredFlags.switchedBy(name).map(ChoiceSubject::state).orElse(this) : this;

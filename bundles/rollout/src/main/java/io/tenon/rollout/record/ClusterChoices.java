@@ -73,7 +73,8 @@ public record ClusterChoices(List<Entry> entries) {
 
     /** The edit that gives a choice this value, or removes it. */
     public ChoiceEdit edit(ChoiceSubject subject, String member, Optional<String> value) {
-        return new ChoiceEdit(subject, member, find(subject, member), value);
+        return new ChoiceEdit(subject, member, find(subject, member), value, ChoiceOrigin.UNKNOWN,
+                entry(subject, member).map(Entry::origin).orElse(ChoiceOrigin.UNKNOWN));
     }
 
     /** @throws IllegalArgumentException there would be too many choices */
@@ -86,12 +87,16 @@ public record ClusterChoices(List<Entry> entries) {
         return new ClusterChoices(result);
     }
 
-    /** The values that a member gets by these edits. An empty one returns the subject to the member's own configuration. */
+    /**
+     * The values that a member gets by these edits. An empty one returns the subject to the member's own configuration. An exception does not exempt a member
+     * if the subject has a flag: the rollout has to record that flag, which may also have overridden the exception.
+     */
     public SortedMap<ChoiceSubject, Optional<String>> changeOf(String member, List<ChoiceEdit> edits) {
         ClusterChoices target = with(edits);
         SortedMap<ChoiceSubject, String> values = target.of(member);
         SortedMap<ChoiceSubject, Optional<String>> change = new TreeMap<>();
-        edits.stream().filter(edit -> edit.member().equals(member) || (edit.member().equals(ALL_MEMBERS) && target.find(edit.subject(), member).isEmpty()))
+        edits.stream().filter(edit -> edit.member().equals(member) || (edit.member().equals(ALL_MEMBERS) && (edit.subject().hasFlag()
+                        || target.find(edit.subject(), member).isEmpty())))
                 .forEach(edit -> change.put(edit.subject(), Optional.ofNullable(values.get(edit.subject()))));
         return change;
     }

@@ -105,7 +105,8 @@ final class RolloutLeader {
         Map<String, String> replaced = new TreeMap<>();
         plan.order().stream().filter(step -> edit.member().equals(ClusterChoices.ALL_MEMBERS) || edit.member().equals(step.member().name()))
                 .forEach(step -> Optional.ofNullable(step.check().replaced().get(edit.subject())).ifPresent(flag -> replaced.put(step.member().name(), flag)));
-        return edit.after().isEmpty() ? ChoiceOrigin.UNKNOWN : new ChoiceOrigin(plan.request().author() + " in rollout " + plan.request().number(), replaced);
+        return edit.after().isEmpty() ? ChoiceOrigin.UNKNOWN : new ChoiceOrigin(plan.request().author() + " in rollout " + plan.request().number(),
+                edit.origin().replaced().isEmpty() ? replaced : edit.origin().replaced());
     }
 
     /** A member keeps its engine when the choice is removed. So the undo of a first choice has to name the engine that most members had. */

@@ -20,7 +20,9 @@ import io.tenon.api.status.Problem;
 import io.tenon.rollout.code.PatchRelease;
 import io.tenon.rollout.code.SignedJars;
 import io.tenon.rollout.record.ChangeImpact;
+import io.tenon.rollout.record.ChoiceOrigin;
 import io.tenon.rollout.record.ChoiceSubject;
+import io.tenon.rollout.record.ClusterChoices;
 import io.tenon.rollout.record.ClusterRecord;
 import io.tenon.rollout.record.MemberCheck;
 import io.tenon.rollout.record.PeerView.Presence;
@@ -170,6 +172,24 @@ class RolloutCommandTest {
     void failureWithoutAPlanIsAnObjectWithTheError(String line) {
         String answer = assertThrows(IllegalStateException.class, () -> run(line + " --json")).getMessage();
         assertEquals(failure(line), JsonParser.parseString(answer).getAsJsonObject().get("error").getAsString());
+    }
+
+    @Test
+    void undoBringsBackTheFlagsThatTheFormerChoiceHadReplaced() throws InterruptedException {
+        ChoiceSubject level = ChoiceSubject.setting("log-level");
+        var former = new ChoiceOrigin("bob", Map.of("m1", "(not set)"));
+        cluster.record = new ClusterRecord(cluster.record.version(), new ClusterChoices(List.of(new ClusterChoices.Entry(level, "", "warn", former))),
+                Optional.empty(), List.of());
+        run("set log-level=debug --yes");
+        run("undo --yes");
+        assertEquals(former.replaced(), cluster.record.accepted().entry(level, "").orElseThrow().origin().replaced());
+    }
+
+    @Test
+    void rolloutForAllConcernsAMemberWithAnException() {
+        ChoiceSubject level = ChoiceSubject.setting("log-level");
+        var chosen = new ClusterChoices(List.of(new ClusterChoices.Entry(level, "m2", "debug")));
+        assertEquals(Map.of(level, Optional.of("debug")), chosen.changeOf("m2", List.of(chosen.edit(level, "", Optional.of("warn")))));
     }
 
     @Test

@@ -132,7 +132,7 @@ class RolloutMachineTest {
     @Test
     void undoOfTheFirstSwapNamesTheFormerEngine() {
         List<ChoiceEdit> edits = end(cluster.set(m(1), ChoiceSubject.ENGINE, "rocksdb")).request().edits();
-        end(cluster.request(m(1), edits.stream().map(ChoiceEdit::reversed).toList(), List.of()));
+        end(cluster.request(m(1), edits.stream().map(edit -> new ChoiceEdit(edit.subject(), edit.member(), edit.after(), edit.before())).toList(), List.of()));
         assertEquals(List.of("mvstore", "mvstore", "mvstore"), values(ChoiceSubject.ENGINE));
     }
 

@@ -98,7 +98,8 @@ class RolloutSimulationTest {
             } else if (record.running().isPresent() && random.nextInt(12) == 0) {
                 shell.machine.orElseThrow().request(Optional.of(new MemberReport.Request(record.running().get().request(), MemberReport.Intent.CANCEL)));
             } else if (!record.history().isEmpty() && record.history().getLast().failure().isEmpty() && random.nextInt(5) == 0) {
-                cluster.request(shell, record.history().getLast().request().edits().stream().map(ChoiceEdit::reversed).toList(), without);
+                cluster.request(shell, record.history().getLast().request().edits().stream()
+                        .map(edit -> new ChoiceEdit(edit.subject(), edit.member(), edit.after(), edit.before())).toList(), without);
             } else {
                 cluster.request(shell, List.of(edit(record.accepted())), without);
             }

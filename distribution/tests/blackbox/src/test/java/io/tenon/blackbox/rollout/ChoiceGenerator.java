@@ -62,8 +62,7 @@ final class ChoiceGenerator {
         ChosenSubject subject = pick(focus);
         var reset = new ResetChoice(member, reach, subject, pick(subject.names()));
         var choose = new Choose(member, reach, subject, pick(subject.names()), pick(subject.choosable));
-        // A rollout that visits no member records no flag, which is outside the rule.
-        add(chance(expected.refuses(reset) ? 10 : 35) || expected.seenBy(choose).findAny().isEmpty() ? reset : choose);
+        add(chance(expected.refuses(reset) ? 10 : 35) ? reset : choose);
     }
 
     private void restart() {

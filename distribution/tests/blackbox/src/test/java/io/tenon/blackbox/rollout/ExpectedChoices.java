@@ -95,10 +95,8 @@ final class ExpectedChoices {
         }
     }
 
-    /** A rollout for all members does not visit one that has an exception. */
-    Stream<String> seenBy(Choose choose) {
-        return choose.reach() != CLUSTER ? Stream.of(choose.member())
-                : members().stream().filter(member -> choices(member, choose.subject()).noneMatch(choice -> choice.reach() == EXCEPTION));
+    private Stream<String> seenBy(Choose choose) {
+        return choose.reach() == CLUSTER ? members().stream() : Stream.of(choose.member());
     }
 
     private static boolean removes(ResetChoice reset, Made old) {

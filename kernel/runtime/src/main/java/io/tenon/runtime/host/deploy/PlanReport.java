@@ -10,6 +10,7 @@ import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.api.deploy.PlannedBundle.RunState;
 import io.tenon.api.status.Problem;
 import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.Choices;
 import io.tenon.runtime.plan.Plan;
 import io.tenon.runtime.plan.RankedChoice;
 import java.util.ArrayList;
@@ -35,6 +36,9 @@ record PlanReport(List<PlannedBundle> bundles, List<DeployedFile> files, List<Pr
         conflicts.putAll(next.warnings());
         state.flags.choices().stream().filter(RankedChoice::isConflict)
                 .forEach(setting -> conflicts.merge("--" + setting.choice().subject(), setting.note(), (first, second) -> first + "; " + second));
+        Stream.concat(now.choices().stream(), state.flags.choices().stream()).filter(ranked -> ranked.standing() == ChoiceStatus.Standing.FLAG_CHANGED)
+                .map(RankedChoice::choice).forEach(choice -> conflicts.computeIfPresent((choice.kind() == Choices.Kind.SETTING ? "--" : "") + choice.subject(),
+                        (_, text) -> text + "; make the choice again, or remove it with '" + RankedChoice.resetCommand(choice) + "'"));
         executor.blocked().forEach((bundle, reason) -> conflicts.put("change of " + bundle, reason));
         state.inventory.problem().ifPresent(problem -> conflicts.put("deploy", "deploy folder is not used, running bundles stay: " + problem));
         next.errors().forEach(error -> conflicts.merge("next start", "the next start will fail: " + error, (first, _) -> first + "; " + error));

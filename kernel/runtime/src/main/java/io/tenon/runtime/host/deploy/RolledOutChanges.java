@@ -72,7 +72,11 @@ final class RolledOutChanges {
         return next;
     }
 
+    /** A rollout names both scopes of its subject. The one that it does not change must not displace a kept choice again. */
     private void add(Choice choice) {
+        if (stage == Stage.TRIAL && !choice.author().isEmpty() && state.stored.all().contains(choice)) {
+            return;
+        }
         edited.add(choice);
         next = stage == Stage.TRIAL ? next.trying(choice) : next.adopting(choice);
     }

@@ -422,6 +422,18 @@ class FlagChangerTest extends BundleUpdaterFixture {
     }
 
     @Test
+    void rolloutForAllLeavesAKeptValueAboveTheException() {
+        done(choices.adopt(setting("max-txn-ops", "400", Scope.EXCEPTION)));
+        done(choices.set(Map.of("max-txn-ops", "500"), KEPT));
+        List<RolledOutChoice> both = Stream.of(setting("max-txn-ops", "200", Scope.CLUSTER), setting("max-txn-ops", "400", Scope.EXCEPTION))
+                .flatMap(List::stream).toList();
+        assertEquals(List.of(), steps(both));
+        done(choices.tryOut(both));
+        done(choices.adopt(both));
+        assertEquals("500", config.text("max-txn-ops"));
+    }
+
+    @Test
     void newMemberTellsAChangedFlagByTheReplacedValue() {
         var subject = new Subject(Kind.SETTING, RETENTION);
         String present = choices.check(setting(RETENTION, "5", Scope.CLUSTER)).replaced().get(subject);
