@@ -47,6 +47,7 @@
     <module>storage-rocksdb</module>
     <module>mvcc</module>
     <module>delete-limit</module>
+    <module>encryption</module>
     <module>top</module>
     <module>fairness</module>
     <module>audit</module>

@@ -1,8 +1,8 @@
 package io.tenon.backup;
 
 import io.tenon.api.config.NodeConfig;
-import io.tenon.backup.archive.BackupKey;
 import io.tenon.backup.rules.MemberKeys;
+import io.tenon.spi.encryption.MasterKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,7 +17,7 @@ final class KeyFile {
 
     private final Optional<Path> file;
     private final AtomicBoolean isReading = new AtomicBoolean();
-    private volatile Optional<BackupKey> key = Optional.empty();
+    private volatile Optional<MasterKey> key = Optional.empty();
     private volatile String id;
 
     KeyFile(Optional<Path> file) {
@@ -34,9 +34,9 @@ final class KeyFile {
      *
      * @throws IOException the file cannot be used; the next call reads it again
      */
-    synchronized Optional<BackupKey> key() throws IOException {
+    synchronized Optional<MasterKey> key() throws IOException {
         if (key.isEmpty() && file.isPresent()) {
-            key = Optional.of(BackupKey.read(file.get()));
+            key = Optional.of(MasterKey.read(file.get()));
             id = key.orElseThrow().id();
         }
         return key;

@@ -4,6 +4,7 @@ import io.tenon.api.status.BundleFaults;
 import io.tenon.spi.backup.BackupTarget;
 import io.tenon.spi.backup.BackupTarget.StoredObject;
 import io.tenon.spi.backup.TargetFullException;
+import io.tenon.spi.encryption.MasterKey;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -41,7 +42,7 @@ public final class BackupStore implements Closeable {
     private static final int MAX_TIMELINES = 10_000;
 
     private final TargetSource source;
-    private final Optional<BackupKey> key;
+    private final Optional<MasterKey> key;
     private final Executor threads;
     private final int partBytes;
     private volatile boolean isClosed;
@@ -66,7 +67,7 @@ public final class BackupStore implements Closeable {
     }
 
     /** @param key encrypts new timelines, and decrypts those that have its id */
-    public BackupStore(TargetSource source, Optional<BackupKey> key) {
+    public BackupStore(TargetSource source, Optional<MasterKey> key) {
         this(source, key, new ThreadPoolExecutor(0, MAX_THREADS, 30, TimeUnit.SECONDS, new SynchronousQueue<>(),
                 Thread.ofPlatform().daemon().name("tenon-backup-io-", 1).factory()), FileUpload.PART_BYTES);
     }
@@ -75,7 +76,7 @@ public final class BackupStore implements Closeable {
      * @param threads   runs the calls of the target, and is shut down with this object. A simulation runs them on the caller's thread
      * @param partBytes the size of the records in one object, at most {@link FileUpload#PART_BYTES}
      */
-    public BackupStore(TargetSource source, Optional<BackupKey> key, Executor threads, int partBytes) {
+    public BackupStore(TargetSource source, Optional<MasterKey> key, Executor threads, int partBytes) {
         this.source = source;
         this.key = key;
         this.threads = threads;
@@ -109,7 +110,7 @@ public final class BackupStore implements Closeable {
 
     /** Empty without a key. */
     public String keyId() {
-        return key.map(BackupKey::id).orElse("");
+        return key.map(MasterKey::id).orElse("");
     }
 
     /** Its objects can be listed with any key, and read only with the right one. */

@@ -3,6 +3,8 @@ package io.tenon.backup.archive;
 import io.tenon.api.memory.HeapBudget;
 import io.tenon.lz4.Lz4Blocks;
 import io.tenon.spi.backup.BackupTarget;
+import io.tenon.spi.encryption.MasterKey;
+import io.tenon.tls.NativeCrypto;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +15,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import java.util.zip.DataFormatException;
 import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 
 /** Compresses, encrypts and checksums the content of an object. The name is part of what is checked, so an object is valid only in its place. One thread. */
 final class ObjectCodec {
@@ -26,12 +30,13 @@ final class ObjectCodec {
     private static final int HEADER_BYTES = 10;
     private static final int SALT_BYTES = 32;
     private static final int TAG_BYTES = 16;
+    private static final int NONCE_BYTES = 12;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final Optional<BackupKey> key;
+    private final Optional<MasterKey> key;
     private byte[] compressed = new byte[0];
 
-    ObjectCodec(Optional<BackupKey> key) {
+    ObjectCodec(Optional<MasterKey> key) {
         this.key = key;
     }
 
@@ -68,8 +73,12 @@ final class ObjectCodec {
         compressed = new byte[0];
     }
 
+    /** The salt is random, so no key is used twice, and the nonce may be constant. */
     private Cipher cipher(int mode, String name, byte[] object) throws GeneralSecurityException {
-        Cipher cipher = key.orElseThrow().cipher(mode, Arrays.copyOfRange(object, HEADER_BYTES, HEADER_BYTES + SALT_BYTES));
+        NativeCrypto.install();
+        byte[] derived = key.orElseThrow().derive(Arrays.copyOfRange(object, HEADER_BYTES, HEADER_BYTES + SALT_BYTES), "tenon backup object");
+        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        cipher.init(mode, new SecretKeySpec(derived, "AES"), new GCMParameterSpec(TAG_BYTES * Byte.SIZE, new byte[NONCE_BYTES]));
         cipher.updateAAD(name.getBytes(StandardCharsets.UTF_8));
         cipher.updateAAD(object, 0, HEADER_BYTES);
         return cipher;

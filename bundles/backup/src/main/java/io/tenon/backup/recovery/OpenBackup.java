@@ -5,7 +5,6 @@ import io.tenon.api.backup.BackupUrl;
 import io.tenon.api.text.JsonStrings;
 import io.tenon.api.text.Sizes;
 import io.tenon.backup.archive.BackupFile;
-import io.tenon.backup.archive.BackupKey;
 import io.tenon.backup.archive.BackupStore;
 import io.tenon.backup.archive.Catalog;
 import io.tenon.backup.archive.Recovery;
@@ -16,6 +15,7 @@ import io.tenon.spi.backup.BackupTargetProvider;
 import io.tenon.spi.command.CommandArgument;
 import io.tenon.spi.command.CommandCall;
 import io.tenon.spi.command.CommandException;
+import io.tenon.spi.encryption.MasterKey;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ final class OpenBackup implements AutoCloseable {
         } catch (IllegalArgumentException unusable) {
             throw CommandException.badArguments(unusable.getMessage());
         }
-        Optional<BackupKey> key = keyFile.isPresent() ? Optional.of(BackupKey.read(Path.of(keyFile.get()))) : Optional.empty();
+        Optional<MasterKey> key = keyFile.isPresent() ? Optional.of(MasterKey.read(Path.of(keyFile.get()))) : Optional.empty();
         target = call.providers(BackupTargetProvider.class).stream()
                 .filter(provider -> provider.scheme().equals(url.getScheme())).findFirst()
                 .orElseThrow(() -> new CommandException("no bundle of this installation provides targets of the scheme " + url.getScheme())).open(url);

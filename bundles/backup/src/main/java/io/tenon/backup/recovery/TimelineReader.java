@@ -5,7 +5,6 @@ import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.backup.BackupUrl;
 import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.backup.archive.BackupFile;
-import io.tenon.backup.archive.BackupKey;
 import io.tenon.backup.archive.BackupStore;
 import io.tenon.backup.archive.Catalog;
 import io.tenon.backup.archive.ChoiceObjects;
@@ -19,6 +18,7 @@ import io.tenon.spi.backup.BackupTarget;
 import io.tenon.spi.backup.BackupTargetProvider;
 import io.tenon.spi.command.BackupReader;
 import io.tenon.spi.command.CommandCall;
+import io.tenon.spi.encryption.MasterKey;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ public final class TimelineReader implements BackupReader {
     @Override
     public Backup open(String location, Optional<Path> keyFile, CommandCall call) throws IOException {
         URI url = BackupUrl.parse(location);
-        Optional<BackupKey> key = keyFile.isPresent() ? Optional.of(BackupKey.read(keyFile.get())) : Optional.empty();
+        Optional<MasterKey> key = keyFile.isPresent() ? Optional.of(MasterKey.read(keyFile.get())) : Optional.empty();
         BackupTarget target = call.providers(BackupTargetProvider.class).stream().filter(provider -> provider.scheme().equals(url.getScheme())).findFirst()
                 .orElseThrow(() -> new IOException("no bundle of this installation provides targets of the scheme " + url.getScheme())).open(url);
         return new Timelines(target, new BackupStore(() -> target, key), new Progress(call::progress));

@@ -12,6 +12,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
 import io.tenon.api.backup.BackupStatus;
+import io.tenon.spi.encryption.MasterKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -40,11 +41,11 @@ class BackupFormatTest {
     @TempDir
     private Path folder;
 
-    private BackupKey key(byte[] content) throws IOException {
-        return BackupKey.read(Files.write(folder.resolve("key"), content));
+    private MasterKey key(byte[] content) throws IOException {
+        return MasterKey.read(Files.write(folder.resolve("key"), content));
     }
 
-    private Optional<BackupKey> key() throws IOException {
+    private Optional<MasterKey> key() throws IOException {
         return Optional.of(key(HexFormat.of().parseHex(HEX)));
     }
 
@@ -63,7 +64,7 @@ class BackupFormatTest {
     @ParameterizedTest
     @ValueSource(strings = {"plain", "encrypted"})
     void goldenBackupIsRecoveredAndVerified(String kind) throws IOException {
-        Optional<BackupKey> key = kind.equals("plain") ? Optional.empty() : key();
+        Optional<MasterKey> key = kind.equals("plain") ? Optional.empty() : key();
         try (ModelBackup golden = new ModelBackup(cluster, GOLDEN.resolve(kind).toAbsolutePath(), key);
                 ModelBackup current = new ModelBackup(cluster, folder.resolve("current"), key)) {
             write(current);
@@ -153,14 +154,14 @@ class BackupFormatTest {
     void lineEndInATypedKeyIsLoggedWithoutTheKey() throws IOException {
         var lines = new ListAppender<ILoggingEvent>();
         lines.start();
-        Logger log = (Logger) LoggerFactory.getLogger(BackupKey.class);
+        Logger log = (Logger) LoggerFactory.getLogger(MasterKey.class);
         log.setLevel(Level.WARN);
         log.addAppender(lines);
         Path file = folder.resolve("typed");
         try {
-            BackupKey.read(Files.writeString(file, HEX + "\r\n"));
-            BackupKey.read(Files.write(file, HexFormat.of().parseHex("ff0a".repeat(16))));
-            BackupKey.read(Files.writeString(file, "x".repeat(31) + "\n"));
+            MasterKey.read(Files.writeString(file, HEX + "\r\n"));
+            MasterKey.read(Files.write(file, HexFormat.of().parseHex("ff0a".repeat(16))));
+            MasterKey.read(Files.writeString(file, "x".repeat(31) + "\n"));
         } finally {
             log.detachAppender(lines);
         }

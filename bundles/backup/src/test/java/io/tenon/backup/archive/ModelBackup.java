@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import io.tenon.backup.directory.DirectoryProvider;
 import io.tenon.spi.backup.BackupTarget;
+import io.tenon.spi.encryption.MasterKey;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,11 +27,11 @@ final class ModelBackup implements AutoCloseable {
     private final Timeline timeline;
     private BackupFile head;
 
-    ModelBackup(ModelCluster cluster, Path folder, Optional<BackupKey> key) throws IOException {
+    ModelBackup(ModelCluster cluster, Path folder, Optional<MasterKey> key) throws IOException {
         this(cluster, folder, key, 1);
     }
 
-    ModelBackup(ModelCluster cluster, Path folder, Optional<BackupKey> key, long clusterId) throws IOException {
+    ModelBackup(ModelCluster cluster, Path folder, Optional<MasterKey> key, long clusterId) throws IOException {
         this.cluster = cluster;
         this.folder = Files.createDirectories(folder);
         BackupTarget target = new DirectoryProvider().open(folder.toUri());

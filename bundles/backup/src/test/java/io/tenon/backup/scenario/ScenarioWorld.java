@@ -11,7 +11,6 @@ import io.tenon.api.text.Durations;
 import io.tenon.backup.BackupDriver;
 import io.tenon.backup.Surroundings;
 import io.tenon.backup.archive.BackupFile;
-import io.tenon.backup.archive.BackupKey;
 import io.tenon.backup.archive.BackupStore;
 import io.tenon.backup.archive.Catalog;
 import io.tenon.backup.archive.FileUpload;
@@ -25,6 +24,7 @@ import io.tenon.backup.rules.Lane;
 import io.tenon.backup.rules.MemberKeys;
 import io.tenon.backup.rules.Restrictions;
 import io.tenon.spi.backup.BackupTarget;
+import io.tenon.spi.encryption.MasterKey;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -114,7 +114,7 @@ final class ScenarioWorld {
         switch (command.words.getFirst()) {
             case "start" -> start(first);
             case "kill" -> processes.remove(first);
-            case "tell" -> keyIds.put(first, Optional.of(key().map(BackupKey::id).orElse(MemberKeys.NO_KEY)).filter(_ -> !command.words.contains("nothing")));
+            case "tell" -> keyIds.put(first, Optional.of(key().map(MasterKey::id).orElse(MemberKeys.NO_KEY)).filter(_ -> !command.words.contains("nothing")));
             case "former" -> processes.get(first).formerKeep = Optional.of(settings().keep()).filter(_ -> !command.options.isEmpty());
             case "wipe" -> disks.remove(first);
             case "clone" -> copyCluster(first, command.words.get(2));
@@ -208,7 +208,7 @@ final class ScenarioWorld {
                 () -> TimeUnit.MILLISECONDS.toNanos(nowMillis));
         boolean hasOwnClock = command.words.contains("s3");
         BackupTarget client = target.open(() -> Instant.ofEpochMilli(hasOwnClock ? FIRST_MILLIS + nowMillis : clocks.wallMillis().getAsLong()));
-        Optional<BackupKey> key = key();
+        Optional<MasterKey> key = key();
         BackupStore store = new BackupStore(() -> client, key, Runnable::run, settings.tuning().partBytes());
         ScenarioMember member = new ScenarioMember(log(name), new NodeIdentity(Long.parseLong(name.substring(1)), command.number("cluster-id", 1)),
                 () -> FIRST_MILLIS + nowMillis, trueMillis -> trueMillis + clockErrors.getOrDefault(name, 0L));
@@ -225,9 +225,9 @@ final class ScenarioWorld {
         processes.put(name, new Process(member, driver, store));
     }
 
-    private Optional<BackupKey> key() throws IOException {
+    private Optional<MasterKey> key() throws IOException {
         return !command.words.contains("key") && !command.words.contains("other-key") ? Optional.empty()
-                : Optional.of(BackupKey.read(Files.writeString(folder.resolve("key"), (command.words.contains("key") ? "ab" : "cd").repeat(32))));
+                : Optional.of(MasterKey.read(Files.writeString(folder.resolve("key"), (command.words.contains("key") ? "ab" : "cd").repeat(32))));
     }
 
     private MemberKeys keysSeenBy(String name, Process process) {

@@ -1,7 +1,6 @@
 package io.tenon.simulator.backup;
 
 import com.google.protobuf.ByteString;
-import io.tenon.backup.archive.BackupKey;
 import io.tenon.backup.archive.BackupStore;
 import io.tenon.backup.archive.FileUpload;
 import io.tenon.backup.archive.Progress;
@@ -9,6 +8,7 @@ import io.tenon.backup.archive.RecoveredState;
 import io.tenon.backup.archive.Recovery;
 import io.tenon.backup.archive.RecoveryPoint;
 import io.tenon.backup.archive.Timeline;
+import io.tenon.spi.encryption.MasterKey;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -30,7 +30,7 @@ final class BackupReader implements AutoCloseable {
     private final BackupWorld world;
     private final SimulatedTarget target;
     private final Path scratch;
-    private final List<BackupKey> keys = new ArrayList<>();
+    private final List<MasterKey> keys = new ArrayList<>();
     private final Map<String, BackupStore> storesByKeyId = new TreeMap<>();
 
     /** The result of a recovery. */
@@ -76,17 +76,17 @@ final class BackupReader implements AutoCloseable {
             byte[] secret = new byte[KEY_BYTES];
             Arrays.fill(secret, (byte) number);
             Path file = Files.write(scratch.resolve("key"), secret);
-            keys.add(BackupKey.read(file));
+            keys.add(MasterKey.read(file));
             Files.delete(file);
             storesByKeyId.put(keys.getLast().id(), store(Optional.of(keys.getLast())));
         }
     }
 
-    private BackupStore store(Optional<BackupKey> key) {
+    private BackupStore store(Optional<MasterKey> key) {
         return new BackupStore(() -> target, key, Runnable::run, FileUpload.PART_BYTES);
     }
 
-    BackupKey key(int number) {
+    MasterKey key(int number) {
         return keys.get(number);
     }
 

@@ -1,37 +1,45 @@
-package io.tenon.backup.archive;
+package io.tenon.spi.encryption;
 
 import io.tenon.api.config.SmallTextFile;
-import io.tenon.tls.NativeCrypto;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
-import javax.crypto.Cipher;
 import javax.crypto.KDF;
-import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.HKDFParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The key of an encrypted backup. Each object has a key of its own, which is derived from this one. Thread-safe. */
-public final class BackupKey {
-    private static final Logger LOG = LoggerFactory.getLogger(BackupKey.class);
+/** The 32 secret bytes that an operator keeps, for a member or for a backup. They encrypt nothing themselves: each use derives its own key. Thread-safe. */
+public final class MasterKey {
+    private static final Logger LOG = LoggerFactory.getLogger(MasterKey.class);
     private static final int KEY_BYTES = 32;
     private static final int MAX_FILE_BYTES = 1_024;
     private static final int ID_BYTES = 4;
-    private static final int TAG_BITS = 128;
-    private static final int NONCE_BYTES = 12;
 
     private final byte[] secret;
 
-    private BackupKey(byte[] secret) {
+    private MasterKey(byte[] secret) {
         this.secret = secret;
+    }
+
+    /**
+     * The key with a copy of these bytes.
+     *
+     * @throws IllegalArgumentException they are not 32
+     */
+    public static MasterKey of(byte[] secret) {
+        if (secret.length != KEY_BYTES) {
+            throw new IllegalArgumentException("a key must have " + KEY_BYTES + " bytes, and this one has " + secret.length);
+        }
+        return new MasterKey(secret.clone());
     }
 
     /**
@@ -39,18 +47,22 @@ public final class BackupKey {
      *
      * @throws IOException the message names the file and the cause, and nothing of its content
      */
-    public static BackupKey read(Path file) throws IOException {
+    public static MasterKey read(Path file) throws IOException {
         byte[] content;
         try (InputStream stream = Files.newInputStream(file)) {
             content = stream.readNBytes(MAX_FILE_BYTES);
         } catch (IOException unreadable) {
-            throw new IOException("the key file " + file + " cannot be read: " + FailureText.of(unreadable), unreadable);
+            throw new IOException("the key file " + file + " cannot be read: " + switch (unreadable) {
+                case NoSuchFileException _ -> file + " does not exist";
+                case AccessDeniedException _ -> "the user " + System.getProperty("user.name") + " has no permission for " + file;
+                default -> unreadable.getMessage();
+            }, unreadable);
         }
         if (content.length == KEY_BYTES) {
             // A typed phrase may have this length by its line end. A copy of its visible characters then decrypts nothing. Random bytes are no UTF-8.
             Optional.of(new String(content, StandardCharsets.UTF_8)).filter(typed -> typed.indexOf('\ufffd') < 0).flatMap(SmallTextFile::invisibleCharacter)
                     .ifPresent(found -> LOG.warn("the key in {} is read with {}; keep an exact copy of the file", file, found));
-            return new BackupKey(content);
+            return new MasterKey(content);
         }
         String text;
         try {
@@ -60,10 +72,10 @@ public final class BackupKey {
             throw new IOException(notAKey(file) + ". It has " + Files.size(file) + " bytes, which are no text in UTF-8; a line end counts too", malformed);
         }
         if (text.matches("[0-9a-fA-F]{64}")) {
-            return new BackupKey(HexFormat.of().parseHex(text));
+            return new MasterKey(HexFormat.of().parseHex(text));
         }
         if (text.matches("[-\\w+/]{43}=?")) {
-            return new BackupKey(Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')));
+            return new MasterKey(Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')));
         }
         throw new IOException(notAKey(file) + "; \"openssl rand -hex 32\" makes a key");
     }
@@ -72,20 +84,13 @@ public final class BackupKey {
         return "the key file " + file + " must have 32 random bytes, as they are or in hexadecimal or Base64";
     }
 
-    /** Names the key without revealing it. */
+    /** Eight hexadecimal digits that name the key without revealing it. */
     public String id() {
         return HexFormat.of().formatHex(derive(new byte[KEY_BYTES], "tenon backup key id"), 0, ID_BYTES);
     }
 
-    /** AES-256-GCM for one object. The salt is random, so no key is used twice, and the nonce may be constant. */
-    Cipher cipher(int mode, byte[] salt) throws GeneralSecurityException {
-        NativeCrypto.install();
-        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(mode, new SecretKeySpec(derive(salt, "tenon backup object"), "AES"), new GCMParameterSpec(TAG_BITS, new byte[NONCE_BYTES]));
-        return cipher;
-    }
-
-    private byte[] derive(byte[] salt, String purpose) {
+    /** A key of 32 bytes, by HKDF with SHA-256. Keys of different salts or purposes are independent. */
+    public byte[] derive(byte[] salt, String purpose) {
         try {
             return KDF.getInstance("HKDF-SHA256").deriveData(HKDFParameterSpec.ofExtract().addIKM(secret).addSalt(salt)
                     .thenExpand(purpose.getBytes(StandardCharsets.US_ASCII), KEY_BYTES));
