@@ -40,6 +40,11 @@ public final class MvStoreEngine implements StorageEngine {
     }
 
     @Override
+    public boolean keepsFormat(int storedFormat) {
+        return true;
+    }
+
+    @Override
     public EngineSession open(Path path, EngineOptions options) throws EngineException {
         return StoreFolder.open(path, options.sync(), folder -> MvStoreSession.open(new MvStoreFolder(folder, options, disks)));
     }

@@ -10,8 +10,20 @@ public interface StorageEngine {
     /** Short name as in MANIFEST and configuration: {@code mvstore}, {@code memory}, … */
     String id();
 
-    /** Version of the files this engine writes. */
+    /**
+     * Version of the files this engine writes. Raise it when older versions of the engine cannot read them. The kernel records it before this version opens
+     * an older store, which {@link #open} may then migrate. From then on no version with a lower number gets the store, unless {@code open} has failed
+     * without changing a file.
+     */
     int formatVersion();
+
+    /**
+     * True if this version leaves a store of this older format in that format. Older versions can then still open it, and a swap to the same engine
+     * migrates it. Never blocks.
+     */
+    default boolean keepsFormat(int storedFormat) {
+        return false;
+    }
 
     /**
      * Opens the store in a folder that only this session uses; makes an empty store in an empty folder. Blocks on the disk.

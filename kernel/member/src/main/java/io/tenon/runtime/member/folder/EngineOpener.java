@@ -17,6 +17,7 @@ import io.tenon.runtime.member.storage.EngineGenerations;
 import io.tenon.runtime.member.storage.LogFingerprint;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.runtime.member.storage.SplitCommit;
+import io.tenon.runtime.member.storage.StoreFormat;
 import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineOptions;
@@ -281,9 +282,9 @@ public final class EngineOpener {
         generations.engine(Optional.of(engine));
         Optional<Manifest> there = directory.manifest();
         Manifest manifest = there.orElse(new Manifest(engine.id(), engine.formatVersion(), 1));
-        if (manifest.formatVersion() > engine.formatVersion()) {
-            throw new StartRefusedException("storage engine " + engine.id() + " writes format " + engine.formatVersion() + ", but "
-                    + directory.folder(manifest) + " has format " + manifest.formatVersion() + "; deploy a newer storage bundle");
+        StoreFormat format = new StoreFormat(directory, manifest, engine);
+        if (format.refusal().isPresent()) {
+            throw new StartRefusedException(format.refusal().get());
         }
         Path folder = directory.folder(manifest);
         if (!directory.exists(folder)) {
@@ -295,7 +296,7 @@ public final class EngineOpener {
             directory.create(folder);
         }
         if (there.isPresent()) {
-            return generations.openInUse(manifest);
+            return format.open(() -> generations.openInUse(manifest));
         }
         EngineSession session = generations.open(manifest);
         directory.replaceManifest(manifest);

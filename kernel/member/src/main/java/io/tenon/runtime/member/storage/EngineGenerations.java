@@ -176,7 +176,7 @@ public final class EngineGenerations {
      */
     public void revert(StorageEngine with, long snapshotIndex) throws IOException {
         Manifest store = directory.manifest().flatMap(this::existingPrevious).orElseThrow(() -> new IOException("no previous store is kept")).store();
-        try (EngineSession session = open(with, directory.folder(store)); EngineView view = session.view()) {
+        try (EngineSession session = new StoreFormat(directory, store, with).open(() -> open(with, directory.folder(store))); EngineView view = session.view()) {
             if (view.applied().index() < snapshotIndex) {
                 throw new IOException("the previous store ends at entry " + view.applied().index() + ", but the log has a snapshot at " + snapshotIndex
                         + NO_WAY_BACK);
@@ -185,7 +185,9 @@ public final class EngineGenerations {
         } catch (EngineCorruptException damaged) {
             throw new IOException(damaged.getMessage() + NO_WAY_BACK, damaged);
         }
-        directory.replaceManifest(store);
+        // The engine may have raised the format of that store.
+        readTrial();
+        directory.replaceManifest(previous.orElseThrow().store());
     }
 
     /** Called before the engine is opened, so that a start that fails knows of the trial too. */
