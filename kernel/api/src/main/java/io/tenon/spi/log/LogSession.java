@@ -54,6 +54,34 @@ public interface LogSession extends AutoCloseable {
     /** Segments that hold only entries up to this index may be removed (by the retention rule, in the background). */
     void release(long index);
 
+    /**
+     * The first step of a change of the key, which includes turning encryption on or off: begins a segment from which on the log has the current key of
+     * {@link LogLocation#keys}. Blocks until that is durable: never call it from a loop. It needs no new entries, and may be repeated.
+     *
+     * <p>The caller then needs a durable snapshot at the returned index or later. The newest one will do if it is that recent, whatever its key. The entry
+     * may be uncommitted, and a new leader may drop it, so a caller that waits in vain for it to be applied begins again.
+     *
+     * @return the index of the last entry that was accepted before, for {@link #removeBefore}
+     * @throws LogException the log has ended, is too busy, or knows no encryption
+     */
+    default long beginSegment() throws LogException {
+        throw new LogException("this version of the log cannot change its key");
+    }
+
+    /**
+     * The last step of a change of the key. On return, all data in the files of the log have the current key, durably. Whatever the retention rule says, it
+     * removes the segments before that of {@link #beginSegment}, the snapshot files before the newest, and all copies and leftovers. It writes the newest
+     * snapshot's file again if that has another key. Blocks on the disk: never call it from a loop. One caller at a time.
+     *
+     * @param index as {@link #beginSegment} has returned it, also in an earlier session, or that of a later snapshot. Entries up to it may become
+     *              unreadable, so consensus has been compacted to it.
+     * @throws LogException the newest snapshot is before the index, the key has changed again, or a file cannot be changed. The log stays valid, and the
+     *                      caller tries again from {@link #beginSegment}.
+     */
+    default void removeBefore(long index) throws LogException {
+        throw new LogException("this version of the log cannot change its key");
+    }
+
     /** Index of the first entry that can be read. */
     long firstIndex();
 

@@ -10,6 +10,14 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface LogStore {
 
+    /**
+     * True if this version seals its data with {@link LogLocation#keys}. Any other version would write plain entries, so the kernel gives it no log while the
+     * keyring has a current or former key, and sets no key while it has the log.
+     */
+    default boolean supportsEncryption() {
+        return false;
+    }
+
     /** The identity of the log that is there; empty if there is none. Reads the first record of the newest segment; changes nothing. */
     Optional<LogIdentity> identify(LogLocation location) throws LogException;
 
@@ -37,6 +45,7 @@ public interface LogStore {
      * The first half of {@link #open}: reads and checks the log, and changes no file.
      *
      * @param loops for the session that {@link InspectedLog#open} makes
+     * @throws LogException with a {@link io.tenon.api.encryption.MissingKeyException} as its cause if the log needs a key that the location lacks
      */
     InspectedLog inspect(LogLocation location, LoopHost loops) throws LogException;
 

@@ -102,6 +102,26 @@ public final class CurrentLog {
         }
     }
 
+    /** @throws LogUnavailableException the log is being replaced; try again later */
+    public long beginSegment() throws LogException {
+        LogSession open = enter();
+        try {
+            return open.beginSegment();
+        } finally {
+            leave();
+        }
+    }
+
+    /** @throws LogUnavailableException the log is being replaced; try again later */
+    public void removeBefore(long index) throws LogException {
+        LogSession open = enter();
+        try {
+            open.removeBefore(index);
+        } finally {
+            leave();
+        }
+    }
+
     private synchronized LogSession enter() throws LogException {
         LogSession open = session.orElseThrow(LogUnavailableException::new);
         users++;
