@@ -6,17 +6,21 @@ import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.encryption.Keyring;
+import io.tenon.api.encryption.MissingKeyException;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.wal.disk.DiskFile;
 import io.tenon.wal.disk.LocalDisk;
 import io.tenon.wal.disk.WalDisk;
 import io.tenon.wal.format.BrokenRecordException;
 import io.tenon.wal.format.EntryFields;
+import io.tenon.wal.format.KeyName;
 import io.tenon.wal.format.MalformedRecordException;
 import io.tenon.wal.format.RecordMessages;
 import io.tenon.wal.format.RecordReader;
 import io.tenon.wal.format.RecordSearch;
 import io.tenon.wal.format.RecordType;
+import io.tenon.wal.format.StoredSnapshot;
 import io.tenon.wal.format.TornTail;
 import io.tenon.wire.etcdserverpb.Metadata;
 import java.io.Closeable;
@@ -41,6 +45,7 @@ public final class DamagedLog {
     private static final String BROKEN = ".broken";
 
     private final WalDisk disk = new LocalDisk();
+    private final Keyring keys;
     private final List<Segment> segments;
     /** The segments of which the copy {@code *.broken} is read. */
     private final Set<Segment> copies;
@@ -61,6 +66,9 @@ public final class DamagedLog {
     /** Entries may be lost behind the last one that was read. */
     private boolean hasGap;
     private Optional<Run> current = Optional.empty();
+    /** The key of the segment that is being read; empty if that is plain, or if the record of its key is lost. */
+    private Optional<String> keyId = Optional.empty();
+    private Optional<MissingKeyException> missingKey = Optional.empty();
 
     /**
      * Entries that follow one another in a segment. Overwritten ones behind them are cut off.
@@ -84,7 +92,8 @@ public final class DamagedLog {
         void entry(Entry entry) throws IOException;
     }
 
-    private DamagedLog(Optional<Path> directory, List<Segment> segments, Set<Segment> copies) {
+    private DamagedLog(Optional<Path> directory, List<Segment> segments, Set<Segment> copies, Keyring keys) {
+        this.keys = keys;
         this.segments = segments;
         this.copies = copies;
         syncMark = directory.flatMap(this::syncMarkIn);
@@ -121,18 +130,38 @@ public final class DamagedLog {
     /**
      * Reads all segments of a folder, which may be missing. A start that cuts a segment keeps a copy {@code *.broken}, and earlier versions and Go etcd cut
      * damage, too. Such a copy is read in the place of its segment if the log is more recent or has fewer gaps with it.
+     *
+     * @throws MissingKeyException an intact entry has a key that the keyring lacks
      */
+    public static DamagedLog read(Path directory, Keyring keys) throws IOException {
+        DamagedLog log = readBest(directory, keys);
+        if (log.missingKey.isPresent()) {
+            throw log.missingKey.get();
+        }
+        return log;
+    }
+
+    /** Reads a log without encryption. */
     public static DamagedLog read(Path directory) throws IOException {
+        return read(directory, new Keyring());
+    }
+
+    /** The {@link #identity} of the log in a folder, which needs no key. */
+    public static Optional<LogIdentity> identify(Path directory) throws IOException {
+        return readBest(directory, new Keyring()).identity();
+    }
+
+    private static DamagedLog readBest(Path directory, Keyring keys) throws IOException {
         WalDisk disk = new LocalDisk();
         List<Segment> intact = Segment.in(disk, directory);
-        DamagedLog best = new DamagedLog(Optional.of(directory), intact, Set.of());
+        DamagedLog best = new DamagedLog(Optional.of(directory), intact, Set.of(), keys);
         List<Segment> copied = disk.names(directory).stream().filter(name -> name.endsWith(BROKEN))
                 .flatMap(name -> Segment.named(directory, name.substring(0, name.length() - BROKEN.length())).stream()).toList();
         for (Segment copy : copied) {
             Set<Segment> copies = new HashSet<>(best.copies);
             copies.add(copy);
             DamagedLog other = new DamagedLog(Optional.of(directory), Stream.concat(intact.stream(), copies.stream()).distinct()
-                    .sorted(Comparator.comparingLong(Segment::sequence)).toList(), copies);
+                    .sorted(Comparator.comparingLong(Segment::sequence)).toList(), copies, keys);
             if (other.isBetterThan(best)) {
                 best = other;
             }
@@ -142,7 +171,7 @@ public final class DamagedLog {
 
     /** A log without entries, whose end is unknown. */
     public static DamagedLog none() {
-        return new DamagedLog(Optional.empty(), List.of(), Set.of());
+        return new DamagedLog(Optional.empty(), List.of(), Set.of(), new Keyring());
     }
 
     /** Logs are compared by their last entries as in an election (section 3.6.1 of the Raft thesis), and then by the number of entries. */
@@ -206,12 +235,22 @@ public final class DamagedLog {
         return beginsWithRestore;
     }
 
-    /** The newest valid snapshot in a folder of snapshot files. */
+    /** The newest valid snapshot in a folder of snapshot files without encryption. */
     public static Optional<Snapshot> newestSnapshot(Path directory) throws IOException {
+        return newestSnapshot(directory, new Keyring());
+    }
+
+    /**
+     * The newest valid snapshot in a folder of snapshot files.
+     *
+     * @throws MissingKeyException it has a key that the keyring lacks
+     */
+    public static Optional<Snapshot> newestSnapshot(Path directory, Keyring keys) throws IOException {
         WalDisk disk = new LocalDisk();
         for (String name : disk.names(directory).reversed()) {
-            Optional<Snapshot> snapshot = name.endsWith(".snap") ? SnapshotFiles.decode(ByteString.copyFrom(Files.readAllBytes(directory.resolve(name))))
+            Optional<StoredSnapshot> stored = name.endsWith(".snap") ? StoredSnapshot.decode(ByteString.copyFrom(Files.readAllBytes(directory.resolve(name))))
                     : Optional.empty();
+            Optional<Snapshot> snapshot = stored.isPresent() ? stored.get().open(keys) : Optional.empty();
             if (snapshot.isPresent()) {
                 return snapshot;
             }
@@ -253,10 +292,10 @@ public final class DamagedLog {
                 if (!reader.next()) {
                     throw LogErrors.at(run.start.segment().path(), reader.offset(), "changed while it was read");
                 }
-                if (reader.type() == RecordType.ENTRY) {
+                if (reader.type().isEntry()) {
                     fields.reset(reader);
                     if (index >= first) {
-                        entries.entry(fields.entry());
+                        entries.entry(fields.entry(keys));
                     }
                     index++;
                 }
@@ -267,6 +306,7 @@ public final class DamagedLog {
     }
 
     private void read(Segment segment) throws IOException {
+        keyId = Optional.empty();
         try (DiskFile file = disk.openForReading(fileOf(segment))) {
             RecordReader reader = new RecordReader(file, RecordReader.SCAN_BYTES);
             long endOfData = new TornTail(file).endOfData(0);
@@ -340,7 +380,8 @@ public final class DamagedLog {
                 case STATE -> hardState = fields.state(reader);
                 case SNAPSHOT -> takeSnapshot(io.tenon.wire.walpb.Snapshot.parseFrom(data(reader)));
                 case METADATA -> identity = Optional.of(RecordMessages.identity(Metadata.parseFrom(data(reader))));
-                case ENTRY -> takeEntry(reader, segment);
+                case KEY -> keyId = Optional.of(KeyName.idIn(reader));
+                case ENTRY, SEALED_ENTRY -> takeEntry(reader, segment);
                 case CRC -> {
                     if (reader.offset() == 0 && carriedCrc.isPresent() && carriedCrc.getAsInt() != reader.crcAfter()) {
                         gap("records are missing before " + segment.name());
@@ -371,6 +412,17 @@ public final class DamagedLog {
 
     private void takeEntry(RecordReader reader, Segment segment) throws MalformedRecordException {
         fields.reset(reader);
+        if (keyId.isPresent()) {
+            fields.requireKey(keyId);
+        }
+        if (reader.type() == RecordType.SEALED_ENTRY && missingKey.isEmpty()) {
+            try {
+                // An entry that fails its authentication is a gap, and must not end the rescue later.
+                fields.entry(keys);
+            } catch (MissingKeyException missing) {
+                missingKey = Optional.of(missing);
+            }
+        }
         long index = fields.index();
         if (current.isEmpty() || index != current.get().last + 1) {
             endRun();

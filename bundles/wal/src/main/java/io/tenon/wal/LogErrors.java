@@ -1,5 +1,6 @@
 package io.tenon.wal;
 
+import io.tenon.api.encryption.MissingKeyException;
 import io.tenon.spi.log.LogException;
 import io.tenon.wal.format.BrokenRecordException;
 import java.io.IOException;
@@ -37,6 +38,9 @@ final class LogErrors {
     static LogException io(String doing, Path path, IOException cause) {
         if (cause instanceof LogException already) {
             return already;
+        }
+        if (cause instanceof MissingKeyException) {
+            return new LogException("cannot %s %s: %s. Give that key; see docs/encryption.md.".formatted(doing, path, cause.getMessage()), cause);
         }
         return new LogException("cannot %s %s: %s. Check the disk, its free space and the permissions, then start again.".formatted(
                 doing, path, cause.getMessage()), cause);

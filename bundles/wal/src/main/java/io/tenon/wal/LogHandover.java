@@ -127,7 +127,8 @@ final class LogHandover {
         if (snapshot.isEmpty() || !endsAt(file, entries.lastPointIn(last), content.end())) {
             return Optional.empty();
         }
-        RecoveredLog.Tail tail = new RecoveredLog.Tail(file, content.end()[0], (int) content.end()[1], next(last.sequence() + 1, content.end()[2]));
+        RecoveredLog.Tail tail = new RecoveredLog.Tail(file, content.end()[0], (int) content.end()[1], LogScan.ofHeader(disk, last).keyId(),
+                next(last.sequence() + 1, content.end()[2]));
         LogRecovery recovery = new LogRecovery(snapshot.get(), content.state(), entries.firstIndex(), entries.lastIndex(), entries.lastTerm(), 0);
         return Optional.of(new RecoveredLog(content.identity(), recovery, entries, tail, locked, unneeded));
     }
@@ -138,8 +139,7 @@ final class LogHandover {
     }
 
     private Optional<Snapshot> snapshot(long index, long term) throws IOException {
-        return index == 0 ? Optional.of(Snapshot.EMPTY)
-                : new SnapshotFiles(disk, location.snapshotDirectory()).load(new SnapshotFiles.SnapshotName(term, index));
+        return index == 0 ? Optional.of(Snapshot.EMPTY) : new SnapshotFiles(disk, location).load(new SnapshotFiles.SnapshotName(term, index));
     }
 
     /** Reads the last records, and checks that they end where the last session did. */

@@ -36,7 +36,8 @@ record LogOfRestore(WalDisk disk, LogLocation location) {
      */
     void requireReplaceable(Snapshot next, LogStore store, LoopHost loops) throws IOException {
         if (!Segment.in(disk, usual()).isEmpty()) {
-            LogLocation there = new LogLocation(usual(), location.snapshotDirectory(), location.segmentBytes(), location.sync(), location.retention());
+            LogLocation there = new LogLocation(usual(), location.snapshotDirectory(), location.segmentBytes(), location.sync(), location.retention(),
+                    location.keys());
             try (InspectedLog log = store.inspect(there, loops)) {
                 requireUnused(log.recovery(), next);
             }
@@ -58,9 +59,9 @@ record LogOfRestore(WalDisk disk, LogLocation location) {
 
     /** The restore was given a {@code --wal-dir}, so the other members probably use their restored logs, and expect the restored ids. */
     private void requireSameMembers(Snapshot next) throws IOException {
-        SnapshotFiles files = new SnapshotFiles(disk, location.snapshotDirectory());
+        SnapshotFiles files = new SnapshotFiles(disk, location);
         for (SnapshotFiles.SnapshotName name : files.names().stream().filter(each -> each.term() == FIRST_TERM).toList()) {
-            List<Long> voters = files.load(name).map(restored -> restored.confState().voters()).orElse(List.of());
+            List<Long> voters = files.read(name).map(restored -> restored.withoutData().confState().voters()).orElse(List.of());
             if (voters.size() > 1 && !Set.copyOf(voters).equals(Set.copyOf(next.confState().voters()))) {
                 throw new LogException("there is no log in " + location.walDirectory() + ", but the database was restored for " + voters.size()
                         + " members, and the flags name other ones; give the --wal-dir of the restore. To form a cluster from the flags instead, remove "
@@ -73,6 +74,19 @@ record LogOfRestore(WalDisk disk, LogLocation location) {
     void setAside() throws IOException {
         for (Segment segment : Segment.in(disk, usual())) {
             disk.rename(segment.path(), usual().resolve(segment.name() + REPLACED));
+            disk.syncDirectory(usual());
+        }
+    }
+
+    /** Removes the segments that {@link #setAside} has renamed. Durable on return. */
+    void remove() throws IOException {
+        List<String> names = disk.names(usual());
+        for (String name : names) {
+            if (name.endsWith(".wal" + REPLACED)) {
+                disk.delete(usual().resolve(name));
+            }
+        }
+        if (!names.isEmpty()) {
             disk.syncDirectory(usual());
         }
     }

@@ -1,6 +1,8 @@
 package io.tenon.wal;
 
 import io.tenon.api.consensus.Entry;
+import io.tenon.api.encryption.Keyring;
+import io.tenon.api.encryption.MissingKeyException;
 import io.tenon.spi.log.LogException;
 import io.tenon.wal.disk.DiskFile;
 import io.tenon.wal.disk.WalDisk;
@@ -8,7 +10,6 @@ import io.tenon.wal.format.BrokenRecordException;
 import io.tenon.wal.format.EntryFields;
 import io.tenon.wal.format.MalformedRecordException;
 import io.tenon.wal.format.RecordReader;
-import io.tenon.wal.format.RecordType;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -19,26 +20,28 @@ final class LogReader {
     private static final int BUFFER_BYTES = 256 * 1024;
 
     private final WalDisk disk;
+    private final Keyring keys;
     private final OffsetIndex.View view;
     private final EntryFields fields = new EntryFields();
     private final List<Entry> entries = new ArrayList<>();
-    private final long endIndex;
     private final long mostBytes;
+    private long endIndex;
     private long nextIndex;
     private long bytes;
     private boolean full;
 
-    LogReader(WalDisk disk, OffsetIndex.View view, long endIndex, long mostBytes) {
+    LogReader(WalDisk disk, Keyring keys, OffsetIndex.View view, long mostBytes) {
         this.disk = disk;
+        this.keys = keys;
         this.view = view;
-        this.endIndex = Math.min(endIndex, view.lastIndex() + 1);
         this.mostBytes = mostBytes;
     }
 
-    List<Entry> readFrom(long fromIndex) throws LogException {
+    List<Entry> read(long fromIndex, long toIndexExclusive) throws LogException {
         if (fromIndex < view.firstIndex()) {
             throw new LogException("entry " + fromIndex + " was released; the log begins at " + view.firstIndex());
         }
+        endIndex = Math.min(toIndexExclusive, view.lastIndex() + 1);
         nextIndex = fromIndex;
         int place = fromIndex < endIndex ? view.floor(fromIndex) : 0;
         while (nextIndex < endIndex && !full) {
@@ -75,30 +78,38 @@ final class LogReader {
             if (!reader.next()) {
                 throw LogErrors.at(point.segment().path(), reader.endOffset(), "the data ends before entry " + index);
             }
-            if (reader.type() == RecordType.ENTRY) {
-                take(reader, point.segment(), index++);
+            try {
+                if (reader.type().isEntry()) {
+                    take(reader, index++);
+                }
+            } catch (MalformedRecordException malformed) {
+                throw LogErrors.at(point.segment().path(), reader.offset(), malformed.getMessage());
             }
         }
     }
 
-    private void take(RecordReader reader, Segment segment, long index) throws LogException {
-        try {
-            fields.reset(reader);
-        } catch (MalformedRecordException malformed) {
-            throw LogErrors.at(segment.path(), reader.offset(), malformed.getMessage());
-        }
+    private void take(RecordReader reader, long index) throws MalformedRecordException, MissingKeyException {
+        fields.reset(reader);
         if (fields.index() != index) {
-            throw LogErrors.at(segment.path(), reader.offset(), "entry " + fields.index() + " where " + index + " should be");
+            throw new MalformedRecordException("entry " + fields.index() + " where " + index + " should be");
         }
         if (index < nextIndex) {
             return;
         }
-        if (!entries.isEmpty() && bytes + fields.dataBytes() > mostBytes) {
-            full = true;
+        full = exceedsLimit(fields.minDataBytes());
+        if (full) {
             return;
         }
-        bytes += fields.dataBytes();
-        entries.add(fields.entry());
-        nextIndex = index + 1;
+        Entry entry = fields.entry(keys);
+        full = exceedsLimit(entry.data().size());
+        if (!full) {
+            bytes += entry.data().size();
+            entries.add(entry);
+            nextIndex = index + 1;
+        }
+    }
+
+    private boolean exceedsLimit(int dataBytes) {
+        return !entries.isEmpty() && bytes + dataBytes > mostBytes;
     }
 }

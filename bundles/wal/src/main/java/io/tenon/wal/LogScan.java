@@ -10,6 +10,7 @@ import io.tenon.wal.disk.DiskFile;
 import io.tenon.wal.disk.WalDisk;
 import io.tenon.wal.format.BrokenRecordException;
 import io.tenon.wal.format.EntryFields;
+import io.tenon.wal.format.KeyName;
 import io.tenon.wal.format.MalformedRecordException;
 import io.tenon.wal.format.RecordMessages;
 import io.tenon.wal.format.RecordReader;
@@ -18,8 +19,10 @@ import io.tenon.wire.etcdserverpb.Metadata;
 import io.tenon.wire.walpb.Snapshot;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One pass over segments: checks every record and keeps the little that recovery needs. Whether a snapshot record counts depends on the last
@@ -46,6 +49,8 @@ final class LogScan {
     private final List<ScannedRecord> found = new ArrayList<>();
     private HardState hardState = HardState.EMPTY;
     private Optional<ByteString> metadata = Optional.empty();
+    private final Set<String> keyIds = new LinkedHashSet<>();
+    private Optional<String> keyId = Optional.empty();
     private long endOffset;
     private int crc;
     private long lostBytes;
@@ -78,6 +83,16 @@ final class LogScan {
 
     HardState hardState() {
         return hardState;
+    }
+
+    /** The keys of all segments. */
+    Set<String> keyIds() {
+        return keyIds;
+    }
+
+    /** The key of the last segment; empty if that is plain. */
+    Optional<String> keyId() {
+        return keyId;
     }
 
     /** Where the last segment's records end. */
@@ -124,8 +139,8 @@ final class LogScan {
         }
     }
 
-    /** Reads the owner of the log from the beginning of one segment. */
-    static LogIdentity identify(WalDisk disk, Segment segment) throws LogException {
+    /** Reads the beginning of one segment, which has its key and the owner of the log. */
+    static LogScan ofHeader(WalDisk disk, Segment segment) throws LogException {
         LogScan scan = new LogScan(disk);
         try (DiskFile file = disk.openForReading(segment.path())) {
             RecordReader reader = new RecordReader(file, IDENTIFY_BYTES);
@@ -138,10 +153,11 @@ final class LogScan {
         } catch (MalformedRecordException | IOException failed) {
             throw new LogException("cannot read " + segment.path() + ": " + failed.getMessage(), failed);
         }
-        return scan.identity(segment);
+        return scan;
     }
 
     private void read(Segment segment, boolean first, boolean last) throws IOException {
+        keyId = Optional.empty();
         try (DiskFile file = disk.openForReading(segment.path())) {
             RecordReader reader = new RecordReader(file, RecordReader.SCAN_BYTES);
             if (first) {
@@ -185,7 +201,11 @@ final class LogScan {
     private void take(RecordReader reader, Segment segment) throws MalformedRecordException, LogException {
         switch (reader.type()) {
             case METADATA -> takeMetadata(reader, segment);
-            case ENTRY -> takeEntry(reader, segment);
+            case KEY -> {
+                keyId = Optional.of(KeyName.idIn(reader));
+                keyIds.add(keyId.get());
+            }
+            case ENTRY, SEALED_ENTRY -> takeEntry(reader, segment);
             case STATE -> hardState = fields.state(reader);
             case CRC -> { } // the reader has checked it
             case SNAPSHOT -> takeSnapshot(reader);
@@ -202,6 +222,7 @@ final class LogScan {
 
     private void takeEntry(RecordReader reader, Segment segment) throws MalformedRecordException {
         fields.reset(reader);
+        fields.requireKey(keyId);
         long index = fields.index();
         if (index < 1) {
             throw new MalformedRecordException("an entry with index " + index);

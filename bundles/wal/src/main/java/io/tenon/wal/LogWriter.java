@@ -1,13 +1,13 @@
 package io.tenon.wal;
 
-import com.google.protobuf.ByteString;
-import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.Inbox;
 import io.tenon.api.loop.Loop;
+import io.tenon.spi.encryption.DataKey;
 import io.tenon.spi.log.LogAppend;
+import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogLocation;
 import io.tenon.spi.log.LogRecovery;
@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -31,7 +32,9 @@ import java.util.function.Consumer;
  * <p>A state record is always the last record before a sync, so a batch has at most one. Recovery relies on that to tell a torn batch from damage
  * ({@link io.tenon.wal.format.TornTail#precedesSyncedRecords}).
  *
- * <p>Everything here belongs to the LOG loop except {@link #inbox}, {@link #view}, {@link #hasEnded} and {@link #releaseUpTo}.
+ * <p>A segment has one key, or none. The first request after a change of the key begins the next segment.
+ *
+ * <p>Everything here belongs to the LOG loop except {@link #inbox}, {@link #view}, {@link #snapshot}, {@link #hasEnded} and {@link #releaseUpTo}.
  */
 final class LogWriter implements Loop {
     /** Requests that wait; a raft loop that is further ahead of its disk is refused. */
@@ -55,9 +58,10 @@ final class LogWriter implements Loop {
     /** The segment that is being written. */
     private Segment segment;
     private DiskFile file;
+    private Optional<String> keyId;
+    /** The end of the segment's first records if {@link #beginIndependentSegment} has begun it; else 0. */
+    private long independentOffset;
     private HardState state;
-    private long snapshotIndex;
-    private long snapshotTerm;
     private long releasedIndex;
 
     /** Callbacks of the batch that is being encoded. */
@@ -68,6 +72,7 @@ final class LogWriter implements Loop {
     private long batchOffset;
 
     private volatile OffsetIndex.View view;
+    private volatile Snapshot snapshot;
     private volatile boolean failed;
     private volatile boolean closed;
     private volatile long releaseIndex;
@@ -85,8 +90,8 @@ final class LogWriter implements Loop {
         records = new RecordWriter(file, recovered.tail().offset(), recovered.tail().crc());
         offsetIndex = recovered.offsetIndex();
         state = recovered.recovery().hardState();
-        snapshotIndex = recovered.recovery().snapshot().index();
-        snapshotTerm = recovered.recovery().snapshot().term();
+        keyId = recovered.tail().keyId();
+        snapshot = recovered.recovery().snapshot().withoutData();
         view = offsetIndex.view();
     }
 
@@ -98,6 +103,11 @@ final class LogWriter implements Loop {
     /** The entries that can be read now. Thread-safe. */
     OffsetIndex.View view() {
         return view;
+    }
+
+    /** The newest snapshot whose record is durable, without its data. Thread-safe. */
+    Snapshot snapshot() {
+        return snapshot;
     }
 
     /** True when nothing more will become durable, because a step threw or the log is closed. Thread-safe. */
@@ -128,9 +138,7 @@ final class LogWriter implements Loop {
     private int work() {
         try {
             int count = encodeBatch();
-            if (!onDurable.isEmpty()) {
-                commitBatch();
-            }
+            commitBatch();
             releaseSegments();
             return count;
         } catch (IOException e) {
@@ -157,17 +165,34 @@ final class LogWriter implements Loop {
         try {
             switch (writeRequest) {
                 case WriteRequest.Append(LogAppend append) -> encodeAppend(append);
-                case WriteRequest.SnapshotRecord(Snapshot snapshot, Runnable durable) -> encodeMark(snapshot, durable);
+                case WriteRequest.SnapshotRecord(Snapshot saved, Runnable durable) -> encodeMark(saved, durable);
+                case WriteRequest.BeginSegment(CompletableFuture<Long> lastIndex) -> beginIndependentSegment(lastIndex);
+                case WriteRequest.ForgetBefore(long index, CompletableFuture<List<Segment>> remaining) -> forgetBefore(index, remaining);
             }
         } catch (IOException e) {
             throw failure(e);
         }
     }
 
+    /** Returns the current key, after beginning a segment for it if necessary. */
+    private Optional<DataKey> useCurrentKey() throws IOException {
+        Optional<DataKey> key = location.keys().current();
+        if (!hasKey(key)) {
+            commitBatch();
+            beginSegment(key);
+        }
+        return key;
+    }
+
+    private boolean hasKey(Optional<DataKey> key) {
+        return keyId.equals(key.map(DataKey::id));
+    }
+
     private void encodeAppend(LogAppend append) throws IOException {
+        Optional<DataKey> key = useCurrentKey();
         List<Entry> entries = append.entries();
         for (int i = 0; i < entries.size(); i++) {
-            encodeEntry(entries.get(i));
+            encodeEntry(entries.get(i), key);
         }
         if (append.hardState().isPresent()) {
             changeState(append.hardState().get());
@@ -176,12 +201,12 @@ final class LogWriter implements Loop {
         onDurable.add(append.onDurable());
     }
 
-    private void encodeEntry(Entry entry) throws IOException {
+    private void encodeEntry(Entry entry, Optional<DataKey> key) throws IOException {
         if (entry.index() <= state.commit()) {
             throw new IllegalStateException("entry " + entry.index() + " of term " + entry.term() + " would overwrite commit " + state.commit());
         }
         offsetIndex.append(entry, segment, records.offset(), records.crcValue());
-        records.entry(entry);
+        records.entry(entry, key);
     }
 
     private void changeState(HardState next) {
@@ -206,14 +231,14 @@ final class LogWriter implements Loop {
      * Writes the record, and a state that covers it: opening the log ignores a record beyond the last commit, and refuses a commit without
      * its entries or its snapshot, so neither can come first alone. The batch ends here, because entries behind the snapshot must follow that state.
      */
-    private void encodeMark(Snapshot snapshot, Runnable durable) throws IOException {
-        records.message(RecordType.SNAPSHOT, RecordMessages.mark(snapshot));
-        offsetIndex.snapshot(snapshot.index(), snapshot.term());
-        boolean newTerm = snapshot.term() > state.term();
-        changeState(new HardState(newTerm ? snapshot.term() : state.term(), newTerm ? 0 : state.vote(), Math.max(state.commit(), snapshot.index())));
-        if (snapshot.index() > snapshotIndex) {
-            snapshotIndex = snapshot.index();
-            snapshotTerm = snapshot.term();
+    private void encodeMark(Snapshot saved, Runnable durable) throws IOException {
+        useCurrentKey();
+        records.message(RecordType.SNAPSHOT, RecordMessages.mark(saved));
+        offsetIndex.snapshot(saved.index(), saved.term());
+        boolean newTerm = saved.term() > state.term();
+        changeState(new HardState(newTerm ? saved.term() : state.term(), newTerm ? 0 : state.vote(), Math.max(state.commit(), saved.index())));
+        if (saved.index() > snapshot.index()) {
+            onDurable.add(() -> snapshot = saved.withoutData());
         }
         syncNeeded = true;
         onDurable.add(durable);
@@ -221,6 +246,9 @@ final class LogWriter implements Loop {
     }
 
     private void commitBatch() throws IOException {
+        if (onDurable.isEmpty()) {
+            return;
+        }
         encodePendingState();
         long startNanos = resources.loops().nowNanos();
         records.flush();
@@ -242,7 +270,7 @@ final class LogWriter implements Loop {
             preallocator.prepare(segment.sequence() + 1);
         }
         if (records.offset() >= location.segmentBytes()) {
-            beginSegment();
+            beginSegment(location.keys().current());
         }
         batchOffset = records.offset();
     }
@@ -265,23 +293,62 @@ final class LogWriter implements Loop {
         }
     }
 
+    private void beginSegment(Optional<DataKey> key) throws IOException {
+        Segment next = new Segment(location.walDirectory(), segment.sequence() + 1, offsetIndex.lastIndex() + 1);
+        nameSegment(next, continueInNextFile(key));
+    }
+
     /**
-     * Ends the segment at its content and begins the next. The new one gets its name only when all of the old one is durable and it is
-     * itself complete, so a crash at any point leaves either the old end or the new.
+     * Begins a segment that needs no earlier one as soon as there is a snapshot at the last entry, also if no entry follows. Readers begin at a segment whose
+     * name is not beyond their snapshot, so this one is named after the last entry, and has it again. Without that entry's term, a reader could not tell
+     * whether a leader's snapshot at its index has replaced the entries behind it. If the snapshot exists already, its record is repeated instead.
      */
-    private void beginSegment() throws IOException {
+    private void beginIndependentSegment(CompletableFuture<Long> lastIndex) throws IOException {
+        commitBatch();
+        Optional<DataKey> key = location.keys().current();
+        long last = offsetIndex.lastIndex();
+        if (records.offset() != independentOffset || !hasKey(key)) {
+            List<Entry> repeated;
+            try {
+                repeated = last > snapshot.index() ? new LogReader(disk, location.keys(), view, 0).read(last, last + 1) : List.of();
+            } catch (LogException unreadable) {
+                lastIndex.completeExceptionally(unreadable);
+                return;
+            }
+            Segment next = new Segment(location.walDirectory(), segment.sequence() + 1, last);
+            SegmentPreallocator.Prepared prepared = continueInNextFile(key);
+            if (repeated.isEmpty()) {
+                records.message(RecordType.SNAPSHOT, snapshot.isEmpty() ? RecordMessages.beginning() : RecordMessages.mark(snapshot));
+            } else {
+                offsetIndex.append(repeated.getFirst(), next, records.offset(), records.crcValue());
+                records.entry(repeated.getFirst(), key);
+            }
+            nameSegment(next, prepared);
+            view = offsetIndex.view();
+            independentOffset = records.offset();
+        }
+        lastIndex.complete(last);
+    }
+
+    /** Ends the segment at its content, and encodes the first records of the next. */
+    private SegmentPreallocator.Prepared continueInNextFile(Optional<DataKey> key) throws IOException {
         file.truncate(records.offset());
         syncFile();
         file.close();
-        Segment next = new Segment(location.walDirectory(), segment.sequence() + 1, offsetIndex.lastIndex() + 1);
-        SegmentPreallocator.Prepared prepared = preallocator.take(next.sequence());
+        SegmentPreallocator.Prepared prepared = preallocator.take(segment.sequence() + 1);
         file = prepared.file();
+        keyId = key.map(DataKey::id);
+        independentOffset = 0;
         records.continueIn(file);
-        records.anchor();
-        records.message(RecordType.METADATA, RecordMessages.metadata(identity));
+        records.header(identity, key);
         if (!state.equals(HardState.EMPTY)) {
             records.state(state);
         }
+        return prepared;
+    }
+
+    /** A segment gets its name only when all of the old one is durable and it is itself complete, so a crash leaves either the old end or the new. */
+    private void nameSegment(Segment next, SegmentPreallocator.Prepared prepared) throws IOException {
         records.flush();
         syncFile();
         segment = next; // before the next steps, whose errors name it
@@ -289,11 +356,20 @@ final class LogWriter implements Loop {
         disk.syncDirectory(location.walDirectory());
         segmentPurger.hold(new Segment.Locked(segment, prepared.lock()));
         markSynced();
+        batchOffset = records.offset();
+    }
+
+    private void forgetBefore(long index, CompletableFuture<List<Segment>> remaining) throws IOException {
+        // The view must not show entries of an unwritten batch.
+        commitBatch();
+        List<Segment> segments = segmentPurger.forgetBefore(index, offsetIndex);
+        view = offsetIndex.view();
+        remaining.complete(segments);
     }
 
     private void releaseSegments() throws IOException {
         // Segments that opening at the newest snapshot needs always stay.
-        long index = Math.min(releaseIndex, snapshotIndex);
+        long index = Math.min(releaseIndex, snapshot.index());
         if (index > releasedIndex) {
             releasedIndex = index;
             if (segmentPurger.release(index, offsetIndex)) {
@@ -349,9 +425,8 @@ final class LogWriter implements Loop {
 
     /** The log as the next session is to find it. */
     private RecoveredLog opened(Optional<SegmentPreallocator.Prepared> next) {
-        Snapshot snapshot = new Snapshot(snapshotIndex, snapshotTerm, ConfState.EMPTY, ByteString.EMPTY);
         LogRecovery now = new LogRecovery(snapshot, state, offsetIndex.firstIndex(), offsetIndex.lastIndex(), offsetIndex.lastTerm(), 0);
-        return new RecoveredLog(identity, now, offsetIndex, new RecoveredLog.Tail(file, records.offset(), records.crcValue(), next),
+        return new RecoveredLog(identity, now, offsetIndex, new RecoveredLog.Tail(file, records.offset(), records.crcValue(), keyId, next),
                 segmentPurger.held(), segmentPurger.unneeded());
     }
 
@@ -364,6 +439,14 @@ final class LogWriter implements Loop {
 
         /** A snapshot record, whose file exists; {@code durable} runs when the record is durable. */
         record SnapshotRecord(Snapshot snapshot, Runnable durable) implements WriteRequest {
+        }
+
+        /** See {@link LogWriter#beginIndependentSegment}. */
+        record BeginSegment(CompletableFuture<Long> lastIndex) implements WriteRequest {
+        }
+
+        /** See {@link SegmentPurger#forgetBefore}; the index is not beyond the newest snapshot. */
+        record ForgetBefore(long index, CompletableFuture<List<Segment>> remaining) implements WriteRequest {
         }
     }
 }

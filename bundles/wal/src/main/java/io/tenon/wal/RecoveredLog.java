@@ -19,8 +19,9 @@ record RecoveredLog(LogIdentity identity, LogRecovery recovery, OffsetIndex offs
      *
      * @param offset where the next record goes; all zeros from there on
      * @param crc    the running checksum there
+     * @param keyId  of the last segment; empty if that is plain
      * @param next   the file for the next segment, if the session before had prepared it
      */
-    record Tail(DiskFile file, long offset, int crc, Optional<SegmentPreallocator.Prepared> next) {
+    record Tail(DiskFile file, long offset, int crc, Optional<String> keyId, Optional<SegmentPreallocator.Prepared> next) {
     }
 }

@@ -3,6 +3,7 @@ package io.tenon.wal;
 import io.tenon.spi.log.LogLocation;
 import io.tenon.wal.disk.WalDisk;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -42,6 +43,35 @@ final class SegmentPurger {
      * @return true when files were removed, so that entries can no longer be read from them
      */
     boolean release(long index, OffsetIndex offsetIndex) throws IOException {
+        unlockBefore(index);
+        return removeSurplus(offsetIndex);
+    }
+
+    /**
+     * Forgets all segments that opening at {@code index} would not read, whatever the retention rule says. The caller has to {@link #deleteBefore delete} them.
+     *
+     * @return the remaining segments, oldest first
+     */
+    List<Segment> forgetBefore(long index, OffsetIndex offsetIndex) throws IOException {
+        unlockBefore(index);
+        unneeded.clear();
+        offsetIndex.dropBefore(held.getFirst().segment());
+        return held.stream().map(Segment.Locked::segment).toList();
+    }
+
+    /** Deletes the segments before one, also those whose removal has failed before, and all copies of torn segments. Durable on return. Thread-safe. */
+    static void deleteBefore(WalDisk disk, Segment first) throws IOException {
+        Path directory = first.directory();
+        for (String name : disk.names(directory)) {
+            if (name.endsWith(".wal.broken") || Segment.named(directory, name).filter(segment -> segment.sequence() < first.sequence()).isPresent()) {
+                disk.delete(directory.resolve(name));
+                LOG.info("segment removed file={}", name);
+            }
+        }
+        disk.syncDirectory(directory);
+    }
+
+    private void unlockBefore(long index) throws IOException {
         List<Segment> segments = held.stream().map(Segment.Locked::segment).toList();
         OptionalInt firstNeeded = Segment.firstNeeded(segments, index);
         for (int i = 0; i < firstNeeded.orElse(0); i++) {
@@ -49,7 +79,6 @@ final class SegmentPurger {
             gone.lock().close();
             unneeded.add(gone.segment());
         }
-        return removeSurplus(offsetIndex);
     }
 
     private boolean removeSurplus(OffsetIndex offsetIndex) {

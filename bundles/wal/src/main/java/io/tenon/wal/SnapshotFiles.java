@@ -1,17 +1,15 @@
 package io.tenon.wal;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
-import com.google.protobuf.WireFormat;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.encryption.Keyring;
+import io.tenon.spi.encryption.DataKey;
 import io.tenon.spi.log.LogException;
+import io.tenon.spi.log.LogLocation;
 import io.tenon.wal.disk.DiskFile;
 import io.tenon.wal.disk.WalDisk;
-import io.tenon.wal.format.RecordMessages;
-import io.tenon.wire.raftpb.SnapshotMetadata;
+import io.tenon.wal.format.StoredSnapshot;
 import io.tenon.wire.snappb.snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,19 +20,26 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@code *.snap} files of one directory. Each is complete or absent: it gets its name when it is durable. */
+/**
+ * The {@code *.snap} files of one directory. Each is complete or absent: it gets its name when it is durable. Thread-safe. A write holds the monitor from its
+ * choice of the key to the rename, so no file with a former key appears after {@link #removeBefore}.
+ */
 final class SnapshotFiles {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);
     /** etcd removes leftovers that begin with "tmp" when it starts, and so does Tenon. */
     private static final String UNFINISHED = "tmp-snap-";
+    private static final String BROKEN = ".broken";
     private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})\\.snap");
 
     /** The name of a snapshot file. */
     record SnapshotName(long term, long index) {
+
+        static SnapshotName of(Snapshot snapshot) {
+            return new SnapshotName(snapshot.term(), snapshot.index());
+        }
 
         @Override
         public String toString() {
@@ -44,10 +49,12 @@ final class SnapshotFiles {
 
     private final WalDisk disk;
     private final Path directory;
+    private final Keyring keys;
 
-    SnapshotFiles(WalDisk disk, Path directory) {
+    SnapshotFiles(WalDisk disk, LogLocation location) {
         this.disk = disk;
-        this.directory = directory;
+        directory = location.snapshotDirectory();
+        keys = location.keys();
     }
 
     /** Makes the directory if it is missing, and removes files that a crash left incomplete. */
@@ -72,25 +79,25 @@ final class SnapshotFiles {
         write(content, resources.loops()::nowNanos, resources.times());
     }
 
-    /** Writes the file that etcd 3.8 has left out, or that a new log begins with; durable on return. No snapshot is taken, so no metric counts it. */
-    void writeMissing(Snapshot content) throws LogException {
+    /** Writes a file although no snapshot is taken, so that no metric counts it; durable on return. */
+    void writeUncounted(Snapshot content) throws LogException {
         write(content, () -> 0, new WalCounts());
     }
 
-    private void write(Snapshot content, LongSupplier nanoClock, WalCounts times) throws LogException {
+    private synchronized void write(Snapshot content, LongSupplier nanoClock, WalCounts times) throws LogException {
         long startNanos = nanoClock.getAsLong();
-        SnapshotName name = new SnapshotName(content.term(), content.index());
+        SnapshotName name = SnapshotName.of(content);
         Path unfinished = directory.resolve(UNFINISHED + name);
-        ByteString encoded = encode(content);
+        Optional<DataKey> key = keys.current();
+        ByteString encoded = key.isPresent() ? ByteString.EMPTY : StoredSnapshot.encode(content);
         long encodedNanos = nanoClock.getAsLong();
         try {
             long syncNanos;
             try (DiskFile file = disk.create(unfinished)) {
-                long offset = 0;
-                for (ByteBuffer chunk : encoded.asReadOnlyByteBufferList()) {
-                    int sizeBytes = chunk.remaining();
-                    file.writeFully(chunk, offset);
-                    offset += sizeBytes;
+                if (key.isPresent()) {
+                    StoredSnapshot.writeSealed(content, key.get(), file);
+                } else {
+                    StoredSnapshot.write(encoded, file, 0);
                 }
                 long writtenNanos = nanoClock.getAsLong();
                 file.sync();
@@ -104,46 +111,22 @@ final class SnapshotFiles {
         }
     }
 
-    static ByteString encode(Snapshot content) {
-        SnapshotMetadata.Builder metadata = SnapshotMetadata.newBuilder().setConfState(RecordMessages.confState(content.confState()))
-                .setIndex(content.index()).setTerm(content.term());
-        ByteString message = io.tenon.wire.raftpb.Snapshot.newBuilder().setMetadata(metadata).build().toByteString();
-        if (!content.data().isEmpty()) {
-            message = field(io.tenon.wire.raftpb.Snapshot.DATA_FIELD_NUMBER, content.data()).concat(message);
-        }
-        return snapshot.newBuilder().setCrc(checksum(message)).build().toByteString().concat(field(snapshot.DATA_FIELD_NUMBER, message));
-    }
-
-    /** Encodes a field without a copy of its value, which may have the whole tree of the v2 API. */
-    private static ByteString field(int number, ByteString value) {
-        byte[] prefix = new byte[CodedOutputStream.computeBytesSize(number, value) - value.size()];
-        CodedOutputStream out = CodedOutputStream.newInstance(prefix);
-        try {
-            out.writeTag(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-            out.writeUInt32NoTag(value.size());
-        } catch (IOException tooShort) {
-            throw new IllegalStateException("the prefix of field " + number + " has more than " + prefix.length + " bytes", tooShort);
-        }
-        return ByteString.copyFrom(prefix).concat(value);
-    }
-
-    /** The parsed fields refer to these bytes, and do not copy them. */
-    private static CodedInputStream aliasing(ByteString bytes) {
-        CodedInputStream in = bytes.newCodedInput();
-        in.enableAliasing(true);
-        return in;
-    }
-
-    /** Reads one; empty if it is damaged. */
+    /** Reads one and opens its data; empty if it is damaged. */
     Optional<Snapshot> load(SnapshotName name) throws IOException {
-        return decode(read(directory.resolve(name.toString()))).filter(found -> found.index() == name.index() && found.term() == name.term());
+        Optional<StoredSnapshot> stored = read(name);
+        return stored.isPresent() ? stored.get().open(keys) : Optional.empty();
+    }
+
+    /** Reads one without a key; empty if it is damaged. */
+    Optional<StoredSnapshot> read(SnapshotName name) throws IOException {
+        return StoredSnapshot.decode(read(directory.resolve(name.toString()))).filter(found -> name.equals(SnapshotName.of(found.withoutData())));
     }
 
     /** Renames a damaged file to {@code *.broken}. */
     void setAside(SnapshotName name) throws IOException {
         Path path = directory.resolve(name.toString());
         LOG.warn("snapshot file is damaged, renamed it to *.broken file={}", path);
-        disk.rename(path, directory.resolve(name + ".broken"));
+        disk.rename(path, directory.resolve(name + BROKEN));
         disk.syncDirectory(directory);
     }
 
@@ -155,25 +138,43 @@ final class SnapshotFiles {
         }
     }
 
-    static Optional<Snapshot> decode(ByteString file) {
-        try {
-            snapshot outer = snapshot.parser().parseFrom(aliasing(file));
-            if (outer.getCrc() == 0 || outer.getData().isEmpty() || outer.getCrc() != checksum(outer.getData())) {
-                return Optional.empty();
-            }
-            io.tenon.wire.raftpb.Snapshot message = io.tenon.wire.raftpb.Snapshot.parser().parseFrom(aliasing(outer.getData()));
-            SnapshotMetadata metadata = message.getMetadata();
-            return Optional.of(new Snapshot(metadata.getIndex(), metadata.getTerm(), RecordMessages.confState(metadata.getConfState()), message.getData()));
-        } catch (InvalidProtocolBufferException malformed) {
-            LOG.warn("snapshot file does not parse: {}", malformed.getMessage());
-            return Optional.empty();
+    /**
+     * Leaves only files with the current key. Those before the recorded snapshot are removed. The others are written again if necessary, also later ones,
+     * whose record may be on its way. Durable on return.
+     *
+     * @param recorded the newest snapshot of the log
+     * @throws LogException its file is missing or damaged; nothing was removed then
+     */
+    synchronized void removeBefore(Snapshot recorded) throws IOException {
+        SnapshotName needed = SnapshotName.of(recorded);
+        if (!recorded.isEmpty() && !(names().contains(needed) && giveCurrentKey(needed))) {
+            throw new LogException("the snapshot file " + directory.resolve(needed.toString()) + " is missing or damaged");
         }
+        for (SnapshotName name : names()) {
+            if (!name.equals(needed) && (name.index <= needed.index || !giveCurrentKey(name))) {
+                disk.delete(directory.resolve(name.toString()));
+            }
+        }
+        prepare();
+        for (String name : disk.names(directory)) {
+            if (name.endsWith(".snap" + BROKEN)) {
+                disk.delete(directory.resolve(name));
+            }
+        }
+        disk.syncDirectory(directory);
     }
 
-    private static int checksum(ByteString data) {
-        CRC32C crc = new CRC32C();
-        data.asReadOnlyByteBufferList().forEach(crc::update);
-        return (int) crc.getValue();
+    /** False if the file is damaged. */
+    private boolean giveCurrentKey(SnapshotName name) throws IOException {
+        Optional<StoredSnapshot> stored = read(name);
+        if (stored.isEmpty() || stored.get().keyId().equals(keys.current().map(DataKey::id))) {
+            return stored.isPresent();
+        }
+        Optional<Snapshot> content = stored.get().open(keys);
+        if (content.isPresent()) {
+            writeUncounted(content.get());
+        }
+        return content.isPresent();
     }
 
     /**

@@ -15,6 +15,7 @@ import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.wal.disk.DiskFile;
 import io.tenon.wal.disk.WalDisk;
+import io.tenon.wal.format.StoredSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +60,7 @@ final class WalRecovery implements InspectedLog {
         this.disk = disk;
         this.location = location;
         this.sessions = sessions;
-        snapshots = new SnapshotFiles(disk, location.snapshotDirectory());
+        snapshots = new SnapshotFiles(disk, location);
         segments = Segment.in(disk, location.walDirectory());
         if (segments.isEmpty()) {
             throw new LogException("there is no log in " + location.walDirectory() + "; give --wal-dir if it is elsewhere, or run "
@@ -75,6 +76,9 @@ final class WalRecovery implements InspectedLog {
             identity = beginning.scan().identity(segments.getLast());
             requireSyncedRecords();
             offsetIndex = replay(beginning.snapshot(), beginning.scan());
+            for (String keyId : beginning.scan().keyIds()) {
+                location.keys().find(keyId);
+            }
         } catch (IOException | RuntimeException failed) {
             throw failure(failed);
         }
@@ -125,7 +129,7 @@ final class WalRecovery implements InspectedLog {
 
     @Override
     public List<Entry> read(long fromIndex, long toIndexExclusive, long maxBytes) throws LogException {
-        return new LogReader(disk, offsetIndex.view(), toIndexExclusive, maxBytes).readFrom(fromIndex);
+        return new LogReader(disk, location.keys(), offsetIndex.view(), maxBytes).read(fromIndex, toIndexExclusive);
     }
 
     /**
@@ -179,7 +183,7 @@ final class WalRecovery implements InspectedLog {
         }
         if (lacksSnapshotFile) {
             // The log then opens without its store, as after an update of this bundle, and also after a downgrade of the store.
-            snapshots.writeMissing(beginning.snapshot());
+            snapshots.writeUncounted(beginning.snapshot());
         }
         for (Segment segment : segments.subList(beginning.place(), segments.size() - 1).reversed()) {
             held.addFirst(new Segment.Locked(segment, disk.lock(segment.path())));
@@ -221,15 +225,19 @@ final class WalRecovery implements InspectedLog {
         Optional<Beginning> scanned = Optional.empty();
         for (SnapshotFiles.SnapshotName name : snapshots.names()) {
             OptionalInt place = Segment.firstNeeded(segments, name.index());
-            Optional<Snapshot> snapshot = place.isPresent() ? snapshots.load(name) : Optional.empty();
-            if (snapshot.isPresent()) {
-                Beginning candidate = scan(snapshot.get(), place.getAsInt(), scanned);
-                if (candidate.scan().confirms(name.index(), name.term())) {
-                    return Optional.of(candidate);
+            Optional<StoredSnapshot> stored = place.isPresent() ? snapshots.read(name) : Optional.empty();
+            if (stored.isPresent()) {
+                scanned = Optional.of(scan(stored.get().withoutData(), place.getAsInt(), scanned));
+                if (!scanned.get().scan().confirms(name.index(), name.term())) {
+                    LOG.warn("snapshot file ignored, the log has not committed it file={}", name);
+                    continue;
                 }
-                scanned = Optional.of(candidate);
-                LOG.warn("snapshot file ignored, the log has not committed it file={}", name);
-            } else if (place.isPresent()) {
+                Optional<Snapshot> snapshot = stored.get().open(location.keys());
+                if (snapshot.isPresent()) {
+                    return Optional.of(new Beginning(snapshot.get(), place.getAsInt(), scanned.get().scan()));
+                }
+            }
+            if (place.isPresent()) {
                 damagedSnapshots.add(name);
             }
         }
@@ -338,7 +346,7 @@ final class WalRecovery implements InspectedLog {
             try (SyncMark.Writer mark = new SyncMark.Writer(disk, location.walDirectory(), identity)) {
                 mark.write(segments.getLast(), scan.endOffset(), offsetIndex.lastIndex());
             }
-            return new RecoveredLog.Tail(file, scan.endOffset(), scan.crc(), Optional.empty());
+            return new RecoveredLog.Tail(file, scan.endOffset(), scan.crc(), scan.keyId(), Optional.empty());
         } catch (IOException failed) {
             file.close();
             throw failed;

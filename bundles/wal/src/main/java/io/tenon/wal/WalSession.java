@@ -5,6 +5,7 @@ import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.LoopHandle;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.loop.LoopRole;
+import io.tenon.spi.encryption.DataKey;
 import io.tenon.spi.log.LogAppend;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogIdentity;
@@ -14,14 +15,23 @@ import io.tenon.spi.log.LogSession;
 import io.tenon.spi.state.Handover;
 import io.tenon.wal.disk.WalDisk;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** An open log: queues writes for the {@link LogWriter} and reads the files directly. */
 final class WalSession implements LogSession {
     private static final Logger LOG = LoggerFactory.getLogger(WalSession.class);
+    /** For a caller that waits for the LOG loop, which the host may have stopped. */
+    private static final Duration WRITER_TIMEOUT = Duration.ofMinutes(1);
+    private static final long POLL_MILLIS = 50;
 
     private final WalDisk disk;
     private final LogLocation location;
@@ -47,7 +57,7 @@ final class WalSession implements LogSession {
         this.resources = resources;
         identity = recovered.identity();
         recovery = recovered.recovery();
-        snapshots = new SnapshotFiles(disk, location.snapshotDirectory());
+        snapshots = new SnapshotFiles(disk, location);
         writer = new LogWriter(disk, location, recovered, resources);
         handle = resources.loops.attach(LoopRole.LOG, "wal", writer);
         writer.inbox().onOffer(handle::wake);
@@ -72,12 +82,16 @@ final class WalSession implements LogSession {
 
     @Override
     public boolean append(LogAppend append) {
-        return !closed && !writer.hasEnded() && writer.inbox().offer(new LogWriter.WriteRequest.Append(append));
+        return offer(new LogWriter.WriteRequest.Append(append));
+    }
+
+    private boolean offer(LogWriter.WriteRequest request) {
+        return !closed && !writer.hasEnded() && writer.inbox().offer(request);
     }
 
     @Override
     public List<Entry> read(long fromIndex, long toIndexExclusive, long mostBytes) throws LogException {
-        return new LogReader(disk, writer.view(), toIndexExclusive, mostBytes).readFrom(fromIndex);
+        return new LogReader(disk, location.keys(), writer.view(), mostBytes).read(fromIndex, toIndexExclusive);
     }
 
     @Override
@@ -86,7 +100,7 @@ final class WalSession implements LogSession {
             throw new IllegalArgumentException("an empty snapshot");
         }
         snapshots.write(snapshot, resources);
-        if (closed || writer.hasEnded() || !writer.inbox().offer(new LogWriter.WriteRequest.SnapshotRecord(snapshot, () -> recorded(snapshot, onDurable)))) {
+        if (!offer(new LogWriter.WriteRequest.SnapshotRecord(snapshot, () -> recorded(snapshot, onDurable)))) {
             throw new LogException("the log has ended, or its queue is full; snapshot " + snapshot.index() + " was not recorded");
         }
     }
@@ -100,6 +114,59 @@ final class WalSession implements LogSession {
     public void release(long index) {
         writer.releaseUpTo(index);
         handle.wake();
+    }
+
+    @Override
+    public long beginSegment() throws LogException {
+        return callWriter(LogWriter.WriteRequest.BeginSegment::new);
+    }
+
+    @Override
+    public void removeBefore(long index) throws LogException {
+        Optional<String> keyId = location.keys().current().map(DataKey::id);
+        Snapshot newest = writer.snapshot();
+        if (newest.index() < index) {
+            throw new LogException("the log needs its entries up to " + index + ", because its newest snapshot is at " + newest.index());
+        }
+        try {
+            // First, because it verifies the file that replaces the segments.
+            snapshots.removeBefore(newest);
+            List<Segment> remaining = callWriter(result -> new LogWriter.WriteRequest.ForgetBefore(index, result));
+            SegmentPurger.deleteBefore(disk, remaining.getFirst());
+            new LogOfRestore(disk, location).remove();
+            for (Segment segment : remaining) {
+                if (!LogScan.ofHeader(disk, segment).keyId().equals(keyId)) {
+                    throw new LogException("the log still needs " + segment.path() + ", which does not have the current key");
+                }
+            }
+        } catch (IOException failed) {
+            throw LogErrors.io("remove the older files of the log in", location.walDirectory(), failed);
+        }
+        if (!location.keys().current().map(DataKey::id).equals(keyId)) {
+            throw new LogException("the key has changed while the older files of the log were removed");
+        }
+    }
+
+    /** Queues a request and waits for its result. A writer that fails completes no request, so the wait also looks for its end. */
+    private <T> T callWriter(Function<CompletableFuture<T>, LogWriter.WriteRequest> request) throws LogException {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        if (!offer(request.apply(result))) {
+            throw new LogException("the log has ended, or its queue is full");
+        }
+        for (long waitedMillis = 0;; waitedMillis += POLL_MILLIS) {
+            try {
+                return result.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException pending) {
+                if (writer.hasEnded() || waitedMillis >= WRITER_TIMEOUT.toMillis()) {
+                    throw new LogException("the log has ended, or has not answered in " + WRITER_TIMEOUT.toSeconds() + " seconds", pending);
+                }
+            } catch (ExecutionException failed) {
+                throw new LogException(failed.getCause().getMessage(), failed.getCause());
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                throw new LogException("the wait for the log was interrupted", interrupted);
+            }
+        }
     }
 
     @Override

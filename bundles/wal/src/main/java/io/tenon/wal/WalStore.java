@@ -6,6 +6,7 @@ import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
+import io.tenon.spi.encryption.DataKey;
 import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogException;
@@ -28,7 +29,7 @@ import java.util.function.Supplier;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 
-/** Opens logs in etcd's own format. */
+/** Opens logs in etcd's own format, to which encryption adds two types of records. */
 @Component(service = {LogStore.class, MetricSource.class})
 public final class WalStore implements LogStore, MetricSource {
     private static final String UNFINISHED = "0.tmp";
@@ -49,16 +50,21 @@ public final class WalStore implements LogStore, MetricSource {
     }
 
     @Override
+    public boolean supportsEncryption() {
+        return true;
+    }
+
+    @Override
     public Optional<LogIdentity> identify(LogLocation location) throws LogException {
         List<Segment> segments = Segment.in(disk, location.walDirectory());
-        return segments.isEmpty() ? Optional.empty() : Optional.of(LogScan.identify(disk, segments.getLast()));
+        return segments.isEmpty() ? Optional.empty() : Optional.of(LogScan.ofHeader(disk, segments.getLast()).identity(segments.getLast()));
     }
 
     @Override
     public LogSession create(LogLocation location, LogBeginning beginning, LoopHost loops) throws LogException {
         requireNoLog(location.walDirectory());
         try {
-            writeFirstSegment(location.walDirectory(), beginning, Snapshot.EMPTY);
+            writeFirstSegment(location, beginning, Snapshot.EMPTY);
             nameFirstSegment(location.walDirectory());
         } catch (IOException failed) {
             throw LogErrors.io("create the log in", location.walDirectory(), failed);
@@ -73,9 +79,9 @@ public final class WalStore implements LogStore, MetricSource {
         try {
             earlier.requireReplaceable(snapshot, this, loops);
             // In this order: a folder that cannot be written leaves the restore as it was, and its log is never used with the new snapshot file.
-            writeFirstSegment(location.walDirectory(), beginning, snapshot);
+            writeFirstSegment(location, beginning, snapshot);
             earlier.setAside();
-            new SnapshotFiles(disk, location.snapshotDirectory()).writeMissing(snapshot);
+            new SnapshotFiles(disk, location).writeUncounted(snapshot);
             nameFirstSegment(location.walDirectory());
         } catch (IOException failed) {
             throw LogErrors.io("create the log in", location.walDirectory(), failed);
@@ -93,7 +99,9 @@ public final class WalStore implements LogStore, MetricSource {
      * The first segment gets its name when it is complete. The directory itself is never replaced: it may be a mount point, and have
      * {@code lost+found}.
      */
-    private void writeFirstSegment(Path directory, LogBeginning beginning, Snapshot snapshot) throws IOException {
+    private void writeFirstSegment(LogLocation location, LogBeginning beginning, Snapshot snapshot) throws IOException {
+        Path directory = location.walDirectory();
+        Optional<DataKey> key = location.keys().current();
         disk.createDirectories(directory);
         if (disk.names(directory).contains(SyncMark.FILE)) {
             // It belongs to segments that were removed.
@@ -102,11 +110,10 @@ public final class WalStore implements LogStore, MetricSource {
         }
         try (DiskFile file = disk.create(directory.resolve(UNFINISHED))) {
             RecordWriter records = new RecordWriter(file, 0, 0);
-            records.anchor();
-            records.message(RecordType.METADATA, RecordMessages.metadata(beginning.identity()));
+            records.header(beginning.identity(), key);
             records.message(RecordType.SNAPSHOT, RecordMessages.beginning());
             for (Entry entry : beginning.entries()) {
-                records.entry(entry);
+                records.entry(entry, key);
             }
             if (!beginning.hardState().equals(HardState.EMPTY)) {
                 records.state(beginning.hardState());

@@ -10,12 +10,14 @@ import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogLocation;
 import io.tenon.spi.log.LogSession;
 import io.tenon.wal.disk.LocalDisk;
 import io.tenon.wal.format.RecordMessages;
+import io.tenon.wal.format.StoredSnapshot;
 import io.tenon.wire.etcdserverpb.Metadata;
 import io.tenon.wire.walpb.Record;
 import java.io.ByteArrayOutputStream;
@@ -93,12 +95,12 @@ class GoldenFilesTest {
         ConfState voters = ConfState.ofVoters(List.of(5249817134729398576L, Long.parseUnsignedLong("15458292590237145789"),
                 Long.parseUnsignedLong("17819641999820805434")));
         Snapshot snapshot = new Snapshot(0x1747, 2, voters, ByteString.copyFrom(json));
-        ByteString file = SnapshotFiles.encode(snapshot);
+        ByteString file = StoredSnapshot.encode(snapshot);
         String hex = HexFormat.of().formatHex(file.toByteArray());
         assertEquals(facts.get("bytes"), Integer.toString(file.size()));
         assertTrue(hex.startsWith(facts.get("first")), hex);
         assertTrue(hex.endsWith(facts.get("last")), hex);
-        assertEquals(Optional.of(snapshot), SnapshotFiles.decode(file));
+        assertEquals(Optional.of(snapshot), StoredSnapshot.decode(file).orElseThrow().open(new Keyring()));
     }
 
     @Test

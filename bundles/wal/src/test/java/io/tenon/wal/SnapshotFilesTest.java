@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.testkit.Allocations;
+import io.tenon.wal.format.StoredSnapshot;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -17,13 +20,13 @@ class SnapshotFilesTest {
 
     @Test
     void encodingDoesNotCopyTheData() {
-        Allocations.assertBelow(DATA_BYTES / 10, () -> SnapshotFiles.encode(snapshot));
+        Allocations.assertBelow(DATA_BYTES / 10, () -> StoredSnapshot.encode(snapshot));
     }
 
     @Test
-    void decodingDoesNotCopyTheData() {
-        ByteString file = ByteString.copyFrom(SnapshotFiles.encode(snapshot).toByteArray());
-        assertEquals(Optional.of(snapshot), SnapshotFiles.decode(file));
-        Allocations.assertBelow(DATA_BYTES / 10, () -> SnapshotFiles.decode(file));
+    void decodingDoesNotCopyTheData() throws IOException {
+        ByteString file = ByteString.copyFrom(StoredSnapshot.encode(snapshot).toByteArray());
+        assertEquals(Optional.of(snapshot), StoredSnapshot.decode(file).orElseThrow().open(new Keyring()));
+        Allocations.assertBelow(DATA_BYTES / 10, () -> StoredSnapshot.decode(file));
     }
 }

@@ -277,7 +277,7 @@ class WalSessionTest {
     void snapshotFileWithoutRecordIsIgnored() throws Exception {
         LogSession log = walHarness.createWithTen();
         log.close();
-        new SnapshotFiles(walHarness.disk, walHarness.location.snapshotDirectory()).write(WalHarness.snapshot(8, 1), walHarness.resources());
+        new SnapshotFiles(walHarness.disk, walHarness.location).write(WalHarness.snapshot(8, 1), walHarness.resources());
         try (LogSession again = walHarness.open()) {
             assertEquals(Snapshot.EMPTY, again.recovery().snapshot());
             assertEquals(10, again.lastIndex());
@@ -288,7 +288,7 @@ class WalSessionTest {
     @Test
     void recordedSnapshotOutlivesNewerUnrecordedFiles() throws Exception {
         LogSession log = walHarness.createWithTen();
-        SnapshotFiles files = new SnapshotFiles(walHarness.disk, walHarness.location.snapshotDirectory());
+        SnapshotFiles files = new SnapshotFiles(walHarness.disk, walHarness.location);
         files.write(WalHarness.snapshot(100, 1), walHarness.resources());
         files.write(WalHarness.snapshot(200, 1), walHarness.resources());
         walHarness.save(log, WalHarness.snapshot(8, 1));

@@ -4,14 +4,17 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.HardState;
+import io.tenon.spi.encryption.DataKey;
+import io.tenon.spi.log.LogIdentity;
 import io.tenon.wal.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Optional;
 
 /**
  * Encodes records into one direct buffer that is used over and over, and writes it out when it is full or when told to. The messages are
- * written by hand: an entry goes from its {@link ByteString} to the buffer in one copy, with no object made on the way. Fields that etcd
+ * written by hand: a plain entry goes from its {@link ByteString} to the buffer in one copy, with no object made on the way. Fields that etcd
  * always writes are written even when they are 0. One owner.
  */
 public final class RecordWriter {
@@ -22,6 +25,7 @@ public final class RecordWriter {
     private static final int CRC_MOST_BYTES = 5;
 
     private final RunningCrc crc = new RunningCrc();
+    private final ByteBuffer context = ByteBuffer.allocate(EntryFields.CONTEXT_BYTES);
     private ByteBuffer buffer = newBuffer(SMALLEST_BUFFER_BYTES);
     private ByteBuffer view = buffer.duplicate();
     private DiskFile file;
@@ -58,7 +62,38 @@ public final class RecordWriter {
         return crc.value();
     }
 
-    public void entry(Entry entry) throws IOException {
+    /** The records that begin a segment. The key precedes the metadata, so a version without encryption stops before it has read anything. */
+    public void header(LogIdentity identity, Optional<DataKey> key) throws IOException {
+        anchor();
+        if (key.isPresent()) {
+            record(RecordType.KEY, KeyName.of(key.get().id()));
+        }
+        message(RecordType.METADATA, RecordMessages.metadata(identity));
+    }
+
+    /** @param key of the segment */
+    public void entry(Entry entry, Optional<DataKey> key) throws IOException {
+        if (key.isPresent()) {
+            sealedEntry(entry, key.get());
+        } else {
+            plainEntry(entry);
+        }
+    }
+
+    /** The index is last, because sealed bytes may end with a zero, which would make a damaged record look {@link TornTail torn}. */
+    private void sealedEntry(Entry entry, DataKey key) throws IOException {
+        int type = entry.type().number();
+        byte[] sealed = key.seal(entry.data().asReadOnlyByteBuffer(), EntryFields.context(context, type, entry.term(), entry.index()));
+        begin(RecordType.SEALED_ENTRY, taggedBytes(sealed.length) + sealed.length + taggedBytes(type) + taggedBytes(entry.term()) + taggedBytes(entry.index()));
+        lengthTag(EntryFields.SEALED_DATA_FIELD, sealed.length);
+        buffer.put(sealed);
+        tagged(1, type);
+        tagged(2, entry.term());
+        tagged(3, entry.index());
+        finish();
+    }
+
+    private void plainEntry(Entry entry) throws IOException {
         ByteString data = entry.data();
         int dataBytes = data.size();
         // A leader's first entry has no data, and etcd then writes no field rather than an empty one.
@@ -69,7 +104,7 @@ public final class RecordWriter {
         tagged(2, entry.term());
         tagged(3, entry.index());
         if (dataBytes > 0) {
-            lengthTag(4, dataBytes);
+            lengthTag(EntryFields.DATA_FIELD, dataBytes);
             data.copyTo(buffer);
         }
         finish();
@@ -85,14 +120,17 @@ public final class RecordWriter {
 
     /** A metadata or snapshot record; rare, so it comes as a message. */
     public void message(RecordType type, MessageLite message) throws IOException {
-        ByteString data = message.toByteString();
+        record(type, message.toByteString());
+    }
+
+    private void record(RecordType type, ByteString data) throws IOException {
         begin(type, data.size());
         data.copyTo(buffer);
         finish();
     }
 
     /** The record that begins a segment: the checksum so far, and no data. */
-    public void anchor() throws IOException {
+    private void anchor() throws IOException {
         makeRoom(PREFIX_MOST_BYTES + Frame.HEADER_BYTES);
         frame = buffer.position();
         buffer.position(frame + Frame.HEADER_BYTES);

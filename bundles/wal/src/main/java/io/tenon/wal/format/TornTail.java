@@ -103,7 +103,7 @@ public final class TornTail {
                 if (synced) {
                     return true;
                 }
-                hasEntry |= reader.type() == RecordType.ENTRY;
+                hasEntry |= reader.type().isEntry();
                 synced = hasEntry && reader.type() == RecordType.STATE;
             }
         }
