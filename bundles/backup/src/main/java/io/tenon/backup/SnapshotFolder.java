@@ -2,6 +2,7 @@ package io.tenon.backup;
 
 import io.tenon.api.backup.ChoiceFiles;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.api.maintenance.DatabaseSnapshot;
 import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.bolt.BoltFile;
@@ -196,7 +197,7 @@ final class SnapshotFolder {
 
     private void verify(Path part, long databaseBytes) throws IOException {
         try {
-            SnapshotTrailer.readChecked(part, databaseBytes, (_, _) -> requireWanted());
+            SnapshotTrailer.readChecked(EncryptableFile.plain(part), databaseBytes, (_, _) -> requireWanted());
         } catch (SnapshotTrailer.MismatchException | EOFException changed) {
             throw new IOException(part + " differs from the snapshot that was written", changed);
         }

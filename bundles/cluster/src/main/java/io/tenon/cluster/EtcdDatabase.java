@@ -4,6 +4,7 @@ import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.bolt.BoltFile;
 import io.tenon.bolt.BoltSource;
 import io.tenon.bolt.BoltVisitor;
@@ -16,7 +17,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -44,15 +44,15 @@ public final class EtcdDatabase implements DatabaseForm {
     }
 
     @Override
-    public void read(Path file, ExportedRows rows) throws IOException {
-        try (BoltFile bolt = BoltFile.open(file)) {
+    public void read(EncryptableFile file, ExportedRows rows) throws IOException {
+        try (BoltFile bolt = BoltFile.open(file.open())) {
             bolt.read(new BucketReader(rows));
         }
     }
 
     @Override
-    public Snapshot snapshotOf(Path file, Message message) throws IOException {
-        try (BoltFile bolt = BoltFile.open(file)) {
+    public Snapshot snapshotOf(EncryptableFile file, Message message) throws IOException {
+        try (BoltFile bolt = BoltFile.open(file.open())) {
             return new ReceivedDatabase(bolt).laterSnapshot(message).orElse(message.snapshot());
         }
     }

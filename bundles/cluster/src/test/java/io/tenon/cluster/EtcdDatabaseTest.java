@@ -3,6 +3,7 @@ package io.tenon.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.bolt.BoltFile;
 import io.tenon.bolt.BoltSource;
 import io.tenon.bolt.BoltVisitor;
@@ -96,7 +97,7 @@ class EtcdDatabaseTest {
         List<String> expected = new ArrayList<>();
         rows.forEach((bucket, all) -> all.forEach((key, value) -> expected.add(bucket + " " + key + " " + HexFormat.of().formatHex(value))));
         List<String> read = new ArrayList<>();
-        form.read(written(), (bucket, key, value) -> read.add(bucket + " " + new String(key, StandardCharsets.UTF_8) + " "
+        form.read(EncryptableFile.plain(written()), (bucket, key, value) -> read.add(bucket + " " + new String(key, StandardCharsets.UTF_8) + " "
                 + HexFormat.of().formatHex(value)));
         assertEquals(expected, read);
     }
@@ -146,7 +147,7 @@ class EtcdDatabaseTest {
                 }
             }).writeTo(stream);
         }
-        IOException refused = assertThrows(IOException.class, () -> form.read(file, (of, key, value) -> { }));
+        IOException refused = assertThrows(IOException.class, () -> form.read(EncryptableFile.plain(file), (of, key, value) -> { }));
         assertEquals(message, refused.getMessage());
     }
 
@@ -156,7 +157,7 @@ class EtcdDatabaseTest {
         byte[] bytes = Files.readAllBytes(file);
         bytes[2 * 4096 + 8] ^= 8;
         Files.write(file, bytes);
-        IOException refused = assertThrows(IOException.class, () -> form.read(file, (of, key, value) -> { }));
+        IOException refused = assertThrows(IOException.class, () -> form.read(EncryptableFile.plain(file), (of, key, value) -> { }));
         assertEquals("page 2: flags 0xa are neither a branch's nor a leaf's", refused.getMessage());
     }
 }

@@ -8,6 +8,7 @@ import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.bolt.BoltSource;
 import io.tenon.bolt.BoltWriter;
 import java.io.IOException;
@@ -78,7 +79,8 @@ class ReceivedDatabaseTest {
                 }
             }).writeTo(out);
         }
-        return new EtcdDatabase().snapshotOf(file, new Message(MessageType.SNAPSHOT, 3, 2, messageTerm, 0, 0, List.of(), 0, announced, false, 0, ByteString.EMPTY));
+        return new EtcdDatabase().snapshotOf(EncryptableFile.plain(file),
+                new Message(MessageType.SNAPSHOT, 3, 2, messageTerm, 0, 0, List.of(), 0, announced, false, 0, ByteString.EMPTY));
     }
 
     private static byte[] number(long value) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.api.memory.HeapAccount;
 import io.tenon.bolt.BoltException;
@@ -99,7 +100,7 @@ final class BackupKeys implements Closeable {
             throw refusal(path + " is truncated or no snapshot: its " + sizeBytes + " bytes are neither whole pages nor pages with a SHA-256");
         }
         try {
-            SnapshotTrailer.readChecked(path, sizeBytes - SnapshotTrailer.BYTES, (_, _) -> { });
+            SnapshotTrailer.readChecked(EncryptableFile.plain(path), sizeBytes - SnapshotTrailer.BYTES, (_, _) -> { });
         } catch (EOFException cut) {
             throw refusal(path + " became shorter while it was read");
         } catch (SnapshotTrailer.MismatchException damaged) {

@@ -3,6 +3,7 @@ package io.tenon.bolt;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 
 /** The bytes of a bolt file, in any storage. */
 public interface BoltBytes {
@@ -12,15 +13,16 @@ public interface BoltBytes {
 
     long sizeBytes() throws IOException;
 
-    /** Reads a file. */
-    static BoltBytes of(FileChannel file) {
+    /** Reads a file. Only with a {@link FileChannel} may several threads do that at once. */
+    static BoltBytes of(SeekableByteChannel file) {
         return new BoltBytes() {
             @Override
             public ByteBuffer read(long offset, int sizeBytes) throws IOException {
                 ByteBuffer bytes = PageFormat.allocate(sizeBytes);
                 int count = 0;
                 while (count >= 0 && bytes.hasRemaining()) {
-                    count = file.read(bytes, offset + bytes.position());
+                    long position = offset + bytes.position();
+                    count = file instanceof FileChannel direct ? direct.read(bytes, position) : file.position(position).read(bytes);
                 }
                 return bytes.flip();
             }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
@@ -28,7 +29,11 @@ public final class BoltFile implements Closeable {
 
     /** @throws BoltException if neither meta page is valid */
     public static BoltFile open(Path path) throws IOException {
-        FileChannel file = FileChannel.open(path, StandardOpenOption.READ);
+        return open(FileChannel.open(path, StandardOpenOption.READ));
+    }
+
+    /** As {@link #open(Path)}. The channel is closed with the result, and after a failure. */
+    public static BoltFile open(SeekableByteChannel file) throws IOException {
         boolean open = false;
         try {
             BoltBytes bytes = BoltBytes.of(file);

@@ -1,11 +1,11 @@
 package io.tenon.api.maintenance;
 
+import io.tenon.api.encryption.EncryptableFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.channels.Channels;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -70,7 +70,7 @@ public final class SnapshotTrailer {
      *
      * @throws EOFException the file is shorter than the database
      */
-    public static void readUnchecked(Path file, long databaseBytes, Pieces pieces) throws IOException {
+    public static void readUnchecked(EncryptableFile file, long databaseBytes, Pieces pieces) throws IOException {
         read(file, databaseBytes, pieces);
     }
 
@@ -80,7 +80,7 @@ public final class SnapshotTrailer {
      * @throws MismatchException the trailer is incomplete, is followed by more bytes, or is not the hash of the database
      * @throws EOFException      the file is shorter than the database
      */
-    public static void readChecked(Path file, long databaseBytes, Pieces pieces) throws IOException {
+    public static void readChecked(EncryptableFile file, long databaseBytes, Pieces pieces) throws IOException {
         MessageDigest digest = newDigest();
         byte[] stored = read(file, databaseBytes, (piece, count) -> {
             digest.update(piece, 0, count);
@@ -93,8 +93,8 @@ public final class SnapshotTrailer {
     }
 
     /** Returns the bytes behind the database, up to one more than a trailer has. */
-    private static byte[] read(Path file, long databaseBytes, Pieces pieces) throws IOException {
-        try (InputStream bytes = Files.newInputStream(file)) {
+    private static byte[] read(EncryptableFile file, long databaseBytes, Pieces pieces) throws IOException {
+        try (InputStream bytes = Channels.newInputStream(file.open())) {
             byte[] piece = new byte[PIECE_BYTES];
             for (long left = databaseBytes; left > 0;) {
                 int count = bytes.read(piece, 0, (int) Math.min(piece.length, left));
@@ -115,7 +115,7 @@ public final class SnapshotTrailer {
         private final byte[] stored;
         private final byte[] computed;
 
-        private MismatchException(Path file, byte[] stored, byte[] computed) {
+        private MismatchException(EncryptableFile file, byte[] stored, byte[] computed) {
             super(file + " is damaged: it ends with " + HexFormat.of().formatHex(stored) + ", but its SHA-256 is " + HexFormat.of().formatHex(computed));
             this.stored = stored;
             this.computed = computed;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.tenon.api.encryption.EncryptableFile;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -31,7 +32,8 @@ class SnapshotTrailerTest {
 
     private byte[] readChecked(byte[] file, long databaseBytes) throws IOException {
         ByteArrayOutputStream database = new ByteArrayOutputStream();
-        SnapshotTrailer.readChecked(Files.write(folder.resolve("snapshot"), file), databaseBytes, (piece, count) -> database.write(piece, 0, count));
+        SnapshotTrailer.readChecked(EncryptableFile.plain(Files.write(folder.resolve("snapshot"), file)), databaseBytes,
+                (piece, count) -> database.write(piece, 0, count));
         return database.toByteArray();
     }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.api.memory.HeapBudget;
 import io.tenon.bolt.BoltBucket;
 import io.tenon.bolt.BoltFile;
@@ -36,7 +37,11 @@ record Contents(long revision, long compacted, LogMark place, List<ClusterMember
     static final String SCHEDULED_COMPACTION = "scheduledCompactRev";
 
     static Contents of(Path database) throws IOException {
-        try (BoltFile file = BoltFile.open(database)) {
+        return of(EncryptableFile.plain(database));
+    }
+
+    static Contents of(EncryptableFile database) throws IOException {
+        try (BoltFile file = BoltFile.open(database.open())) {
             List<ClusterMember> members = new ArrayList<>();
             Set<String> ids = new HashSet<>();
             scan(file, Bucket.MEMBERS, (id, member) -> {

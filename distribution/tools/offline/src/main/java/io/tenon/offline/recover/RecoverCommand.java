@@ -63,7 +63,7 @@ public final class RecoverCommand implements Callable<Integer> {
     @Option(names = "--revision", paramLabel = "N", description = "Take the newest state up to this revision.")
     private Optional<Long> revision = Optional.empty();
 
-    @Option(names = "--key-file", paramLabel = "FILE", description = "The key of an encrypted backup.")
+    @Option(names = "--key-file", paramLabel = "FILE", description = "The key of an encrypted backup, and of encrypted snapshots.")
     private Optional<Path> keyFile = Optional.empty();
 
     @Option(names = "--timeline", paramLabel = "NAME", description = "Read only this timeline of the backup, and take the newest state of its history.")

@@ -1,6 +1,8 @@
 package io.tenon.offline.recover;
 
 import io.tenon.api.backup.BackupStatus.Point;
+import io.tenon.api.encryption.EncryptableFile;
+import io.tenon.api.encryption.MissingKeyException;
 import io.tenon.bolt.BoltFile;
 import io.tenon.offline.recover.Source.Kind;
 import io.tenon.offline.recover.Source.Reach;
@@ -11,6 +13,7 @@ import io.tenon.offline.snapshot.SnapshotFile;
 import io.tenon.offline.store.Engines;
 import io.tenon.runtime.member.storage.SplitCommit;
 import io.tenon.spi.command.BackupReader.Limit;
+import io.tenon.spi.encryption.BrokenSealException;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineSession;
@@ -39,6 +42,7 @@ final class SnapshotSurvey {
     private static final long MAX_UNCHECKED_REVISION = 1L << 48;
 
     private final Limit limit;
+    private final Optional<Path> keyFile;
     private final Workspace workspace;
     private final List<Source> failed = new ArrayList<>();
     private final List<Newest> newest = new ArrayList<>();
@@ -52,8 +56,9 @@ final class SnapshotSurvey {
         }
     }
 
-    SnapshotSurvey(Limit limit, Workspace workspace) {
+    SnapshotSurvey(Limit limit, Optional<Path> keyFile, Workspace workspace) {
         this.limit = limit;
+        this.keyFile = keyFile;
         this.workspace = workspace;
     }
 
@@ -86,14 +91,20 @@ final class SnapshotSurvey {
         SnapshotFile snapshot;
         try {
             Files.newInputStream(file).close();
-            snapshot = SnapshotFile.of(file);
+            snapshot = SnapshotFile.of(file, keyFile);
+        } catch (BrokenSealException damaged) {
+            failed.add(Source.without(file.toString(), Kind.SNAPSHOT, Status.DAMAGED, damaged.getMessage()));
+            return;
         } catch (IOException unreadable) {
-            failed.add(Source.without(file.toString(), Kind.SNAPSHOT, Status.UNREADABLE, Workspace.reason(unreadable)));
+            // After a change of the backup's key, the older files must not hold up a recovery.
+            Optional<Instant> time = Optional.of(timeOf(file)).filter(_ -> unreadable.getCause() instanceof MissingKeyException);
+            failed.add(Source.without(file.toString(), Kind.SNAPSHOT, Status.UNREADABLE, Workspace.reason(unreadable))
+                    .reaching(new Reach(OptionalLong.empty(), 0, 0, time)));
             return;
         }
         Reach reach = Reach.UNKNOWN;
         try {
-            Path whole = withWholeRevisions(snapshot);
+            EncryptableFile whole = withWholeRevisions(snapshot);
             Contents contents = Contents.of(whole);
             Instant time = timeOf(file);
             if (contents.revision() > 0 && contents.revision() <= MAX_UNCHECKED_REVISION) {
@@ -107,10 +118,11 @@ final class SnapshotSurvey {
             }
             workspace.step("checking " + file);
             snapshot.check(workspace.progress());
-            try (BoltFile database = BoltFile.open(whole)) {
+            Path plain = whole.isEncrypted() ? copyOf(snapshot) : whole.path();
+            try (BoltFile database = BoltFile.open(plain)) {
                 database.check();
             }
-            newest.add(new Newest(snapshot, new State(whole, contents, time, time, Integrity.INTACT, 0), isWithinLimit, new ArrayList<>()));
+            newest.add(new Newest(snapshot, new State(plain, contents, time, time, Integrity.INTACT, 0), isWithinLimit, new ArrayList<>()));
         } catch (IOException damaged) {
             String reason = workspace.withOwnNames(Workspace.reason(damaged));
             failed.add(Source.without(file.toString(), Kind.SNAPSHOT, Status.DAMAGED, reason.startsWith("expected sha256") ? "its hash does not match" : reason)
@@ -119,19 +131,24 @@ final class SnapshotSurvey {
     }
 
     /** The file itself, or a copy without the partial revision that the database of a member has between the commits of a large revision. */
-    private Path withWholeRevisions(SnapshotFile snapshot) throws IOException {
-        try (BoltFile database = BoltFile.open(snapshot.path())) {
+    private EncryptableFile withWholeRevisions(SnapshotFile snapshot) throws IOException {
+        try (BoltFile database = BoltFile.open(snapshot.content().open())) {
             if (database.value(Contents.bytes(Bucket.META.bucketName()), Contents.bytes(SplitCommit.MARKER_NAME)).isEmpty()) {
-                return snapshot.path();
+                return snapshot.content();
             }
         }
-        Path copy = workspace.newFile(snapshot.path().toString());
-        snapshot.copyDatabase(copy, workspace.progress(), SnapshotFile.HashCheck.SKIPPED);
+        Path copy = copyOf(snapshot);
         try (EngineSession session = new BoltEngine().openInUse(copy.resolveSibling(copy.getFileName() + ".companions"), copy, Engines.OPTIONS)) {
             SplitCommit.rollBack(session, session.applied().index());
         } catch (EngineCorruptException damage) {
             throw new IOException(damage.getMessage(), damage);
         }
+        return EncryptableFile.plain(copy);
+    }
+
+    private Path copyOf(SnapshotFile snapshot) throws IOException {
+        Path copy = workspace.newFile(snapshot.path().toString());
+        snapshot.copyDatabase(copy, workspace.progress(), SnapshotFile.HashCheck.SKIPPED);
         return copy;
     }
 

@@ -164,7 +164,7 @@ final class Survey {
             readBackup(location, workspace);
         }
         for (Path place : snapshots) {
-            sources.addAll(new SnapshotSurvey(request.limit, workspace).read(place));
+            sources.addAll(new SnapshotSurvey(request.limit, request.keyFile, workspace).read(place));
         }
         sources.addAll(new DirectorySurvey(request.limit, workspace).read(members, List.copyOf(sources)));
         return List.copyOf(sources);

@@ -1,6 +1,7 @@
 package io.tenon.offline.snapshot;
 
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.bolt.BoltFile;
 import io.tenon.mvcc.StoredHash;
 import io.tenon.offline.command.OutputFormat;
@@ -37,6 +38,9 @@ public final class HashKvCommand implements Callable<Integer> {
     @Option(names = "--rev", paramLabel = "REVISION", defaultValue = "0", description = "The last revision to include (default: the newest).")
     private long revision;
 
+    @Option(names = "--key-file", paramLabel = "FILE", description = "The backup's key, for an encrypted snapshot.")
+    private Optional<Path> keyFile = Optional.empty();
+
     @Option(names = "--wal-dir", paramLabel = "DIR", description = "The write-ahead log, if it is not in DIR.")
     private Optional<Path> walDirectory;
 
@@ -68,9 +72,10 @@ public final class HashKvCommand implements Callable<Integer> {
 
     private StoredHash ofSnapshot(ProgressLine progress) throws IOException {
         // This checks all pages; the code below reads some of them again.
-        SnapshotFile.of(place).checkedStatus(progress);
+        SnapshotFile snapshot = SnapshotFile.of(place, keyFile);
+        snapshot.checkedStatus(progress);
         progress.begin("hashing");
-        try (SnapshotView view = SnapshotView.open(place)) {
+        try (SnapshotView view = SnapshotView.open(snapshot.content())) {
             return StoredHash.of(view, revision);
         }
     }
@@ -84,8 +89,8 @@ public final class HashKvCommand implements Callable<Integer> {
             this.database = database;
         }
 
-        static SnapshotView open(Path file) throws IOException {
-            return new SnapshotView(BoltFile.open(file));
+        static SnapshotView open(EncryptableFile file) throws IOException {
+            return new SnapshotView(BoltFile.open(file.open()));
         }
 
         private static byte[] ascii(String text) {

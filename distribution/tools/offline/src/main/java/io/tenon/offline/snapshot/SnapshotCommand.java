@@ -56,11 +56,15 @@ public final class SnapshotCommand extends CommandGroup {
         @Parameters(paramLabel = "FILE", description = "The snapshot, or a database copied from a data directory.")
         private Path file;
 
+        @Option(names = "--key-file", paramLabel = "FILE", description = "The backup's key, for an encrypted snapshot.")
+        private Optional<Path> keyFile = Optional.empty();
+
         @Override
         public Integer call() throws IOException {
             OutputFormat format = OutputFormat.chosen(command);
             ProgressLine progress = ProgressLine.onTerminal();
-            command.commandLine().getOut().println(format.text(SnapshotFile.of(file).checkedStatus(progress).figures(file, StoredVersion.ofTool())));
+            SnapshotFile snapshot = SnapshotFile.of(file, keyFile);
+            command.commandLine().getOut().println(format.text(snapshot.checkedStatus(progress).figures(snapshot.content(), StoredVersion.ofTool())));
             return 0;
         }
     }
@@ -168,6 +172,9 @@ public final class SnapshotCommand extends CommandGroup {
         @Option(names = "--skip-hash-check", description = "Restore a file whose hash is wrong or missing, such as a database copied from a data directory.")
         private boolean skipsHashCheck;
 
+        @Option(names = "--key-file", paramLabel = "FILE", description = "The backup's key, for an encrypted snapshot.")
+        private Optional<Path> keyFile = Optional.empty();
+
         @Option(names = "--bump-revision", paramLabel = "N", description = "Increase the latest revision by this much, so that watchers and caches notice "
                 + "the restore. Needs --mark-compacted.")
         private long bump;
@@ -211,7 +218,7 @@ public final class SnapshotCommand extends CommandGroup {
             Restoration restoration = new Restoration(target, flags(), progress);
             Optional<Path> member = SnapshotFile.memberWithOwnStore(file).filter(folder -> folder.endsWith("member") && Files.exists(folder.resolve("wal")));
             if (member.isEmpty()) {
-                SnapshotFile snapshot = SnapshotFile.of(file);
+                SnapshotFile snapshot = SnapshotFile.of(file, keyFile);
                 Content content = Content.of(snapshot, skipsHashCheck ? HashCheck.SKIPPED : HashCheck.REQUIRED, progress);
                 requireLastWrites(snapshot);
                 Path database = file.toAbsolutePath().normalize();

@@ -1,10 +1,13 @@
 package io.tenon.offline.snapshot;
 
 import io.tenon.api.config.DatabasePlaceholder;
+import io.tenon.api.encryption.EncryptableFile;
+import io.tenon.api.encryption.MissingKeyException;
 import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.store.PrivateFiles;
 import io.tenon.spi.command.CommandException;
+import io.tenon.spi.encryption.MasterKey;
 import io.tenon.storage.bolt.file.DatabaseLock;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,12 +23,19 @@ import java.util.Set;
 /**
  * A snapshot as a file: etcd's database and 32 bytes behind it, its SHA-256. A database that was copied from a data directory lacks them.
  *
+ * @param content       a scheduled snapshot may be encrypted
  * @param databaseBytes size of the database alone
  * @param hashed        whether the SHA-256 is there
  */
-public record SnapshotFile(Path path, long databaseBytes, boolean hashed) {
+public record SnapshotFile(EncryptableFile content, long databaseBytes, boolean hashed) {
 
+    /** A file that is not encrypted. */
     public static SnapshotFile of(Path path) throws IOException {
+        return of(path, Optional.empty());
+    }
+
+    /** @param keyFile has the backup's key, and is read only for an encrypted snapshot */
+    public static SnapshotFile of(Path path, Optional<Path> keyFile) throws IOException {
         if (Files.isDirectory(path)) {
             throw new CommandException("open " + path + ": is a directory");
         }
@@ -38,9 +48,26 @@ public record SnapshotFile(Path path, long databaseBytes, boolean hashed) {
                     + "whole folder member");
         }
         requireUnused(path);
-        long size = Files.size(path);
+        EncryptableFile content = withKey(path, keyFile);
+        long size = content.sizeBytes();
         boolean hashed = SnapshotTrailer.isPresent(size);
-        return new SnapshotFile(path, hashed ? size - SnapshotTrailer.BYTES : size, hashed);
+        return new SnapshotFile(content, hashed ? size - SnapshotTrailer.BYTES : size, hashed);
+    }
+
+    private static EncryptableFile withKey(Path path, Optional<Path> keyFile) throws IOException {
+        Optional<MasterKey> key = keyFile.isPresent() && EncryptableFile.keyIdOf(path).isPresent() ? Optional.of(MasterKey.read(keyFile.get())) : Optional.empty();
+        try {
+            return EncryptableFile.existing(path, key);
+        } catch (MissingKeyException missing) {
+            var refusal = new CommandException(path + " is encrypted with the backup's key " + missing.keyId()
+                    + key.map(other -> ", and " + keyFile.orElseThrow() + " has the key " + other.id()).orElse("") + "; give its key with --key-file");
+            refusal.initCause(missing);
+            throw refusal;
+        }
+    }
+
+    public Path path() {
+        return content.path();
     }
 
     /** The folder {@code member}, or a copy of it, if the path is its {@code snap/db}, which has no data because another engine keeps the data. */
@@ -84,9 +111,9 @@ public record SnapshotFile(Path path, long databaseBytes, boolean hashed) {
      */
     SnapshotStatus checkedStatus(ProgressLine progress) throws IOException {
         check(progress);
-        SnapshotStatus status = SnapshotStatus.of(path, progress);
+        SnapshotStatus status = SnapshotStatus.of(content, progress);
         if (!hashed && !SnapshotTrailer.isBareDatabase(databaseBytes)) {
-            throw new CommandException(path + " is truncated or extended: its " + databaseBytes + " bytes are neither whole pages nor pages with a SHA-256");
+            throw new CommandException(content + " is truncated or extended: its " + databaseBytes + " bytes are neither whole pages nor pages with a SHA-256");
         }
         return status;
     }
@@ -115,8 +142,8 @@ public record SnapshotFile(Path path, long databaseBytes, boolean hashed) {
         };
         try {
             switch (check) {
-                case REQUIRED -> SnapshotTrailer.readChecked(path, databaseBytes, copy);
-                case SKIPPED -> SnapshotTrailer.readUnchecked(path, databaseBytes, copy);
+                case REQUIRED -> SnapshotTrailer.readChecked(content, databaseBytes, copy);
+                case SKIPPED -> SnapshotTrailer.readUnchecked(content, databaseBytes, copy);
             }
         } catch (SnapshotTrailer.MismatchException damaged) {
             throw new CommandException("expected sha256 " + numbers(damaged.stored()) + ", got " + numbers(damaged.computed()));

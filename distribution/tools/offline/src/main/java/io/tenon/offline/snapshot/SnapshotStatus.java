@@ -1,6 +1,7 @@
 package io.tenon.offline.snapshot;
 
 import io.tenon.api.config.Compat;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.api.text.Sizes;
 import io.tenon.bolt.BoltException;
 import io.tenon.bolt.BoltFile;
@@ -13,7 +14,6 @@ import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.RowKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +39,8 @@ record SnapshotStatus(int hash, long revision, long totalKeys, long sizeBytes) {
     }
 
     /** Reads and checks the whole database in the memory of a few pages. */
-    static SnapshotStatus of(Path file, ProgressLine progress) throws IOException {
-        try (BoltFile database = BoltFile.open(file)) {
+    static SnapshotStatus of(EncryptableFile file, ProgressLine progress) throws IOException {
+        try (BoltFile database = BoltFile.open(file.open())) {
             progress.begin("reading", database.sizeBytes());
             Reader reader = new Reader(progress);
             database.read(reader);
@@ -62,8 +62,8 @@ record SnapshotStatus(int hash, long revision, long totalKeys, long sizeBytes) {
      * The figures of etcdutl 3.6 and later if the file has a storage version, or if the tool follows such a version: they count the keys that exist, and add
      * that version. Otherwise those of etcdutl 3.5.
      */
-    List<Figure> figures(Path file, Compat tool) throws IOException {
-        try (BoltFile database = BoltFile.open(file)) {
+    List<Figure> figures(EncryptableFile file, Compat tool) throws IOException {
+        try (BoltFile database = BoltFile.open(file.open())) {
             Optional<String> version = database.value(Reader.META, STORAGE_VERSION).map(text -> new String(text, StandardCharsets.UTF_8));
             if (version.isEmpty() && !tool.atLeast(Compat.V3_6)) {
                 return figures();

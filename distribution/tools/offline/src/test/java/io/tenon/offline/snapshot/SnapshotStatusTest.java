@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.Compat;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.command.ProgressLine;
@@ -35,10 +36,11 @@ class SnapshotStatusTest {
     @Test
     void snapshotOf35HasTheFiguresOfTheTool() throws IOException {
         Path file = TestSnapshots.snapshot(folder);
-        SnapshotStatus status = SnapshotStatus.of(file, ProgressLine.onTerminal());
+        SnapshotStatus status = SnapshotStatus.of(EncryptableFile.plain(file), ProgressLine.onTerminal());
         assertTrue(status.totalKeys() > TestSnapshots.KEYS);
         assertEquals(OutputFormat.JSON.text(status.figures()), status(file, "json"));
-        assertMatches(".*\"totalKey\":" + LIVE_KEYS + ",.*,\"version\":\"\"}", OutputFormat.JSON.text(status.figures(file, Compat.V3_6)));
+        assertMatches(".*\"totalKey\":" + LIVE_KEYS + ",.*,\"version\":\"\"}",
+                OutputFormat.JSON.text(status.figures(EncryptableFile.plain(file), Compat.V3_6)));
     }
 
     private static String status(Path file, String format) {

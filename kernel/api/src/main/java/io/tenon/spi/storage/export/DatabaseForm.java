@@ -3,9 +3,9 @@ package io.tenon.spi.storage.export;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.encryption.EncryptableFile;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -29,10 +29,10 @@ public interface DatabaseForm {
      * @param rows gets all rows, bucket by bucket in byte order of their names, each in key order; the bucket {@code tenon} is not among them
      * @throws IOException the file cannot be read or is damaged, with the page and what is wrong with it
      */
-    void read(Path file, ExportedRows rows) throws IOException;
+    void read(EncryptableFile file, ExportedRows rows) throws IOException;
 
     /** The snapshot that a received database stands for: that of its message, or a later one if the file is ahead and has all of that state (ADR 7). */
-    Snapshot snapshotOf(Path file, Message message) throws IOException;
+    Snapshot snapshotOf(EncryptableFile file, Message message) throws IOException;
 
     /** The snapshot with which a restore of a database begins the log of a new cluster of these members. */
     Snapshot snapshotOfRestore(List<ClusterMember> members) throws IOException;

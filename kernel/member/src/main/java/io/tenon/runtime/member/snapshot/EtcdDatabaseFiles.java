@@ -3,6 +3,7 @@ package io.tenon.runtime.member.snapshot;
 import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.runtime.member.storage.GradualDeletion;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
@@ -162,7 +163,7 @@ public final class EtcdDatabaseFiles {
 
     private void read(Path database, ExportedRows rows) throws IOException {
         try {
-            form().read(database, rows);
+            form().read(EncryptableFile.plain(database), rows);
         } catch (IOException | EngineCorruptException unreadable) {
             throw new IOException("etcd's database " + database + " cannot be read: " + unreadable.getMessage()
                     + "; remove it if it was copied there by mistake, or run \"tenon util recover\" (docs/recovery.md)", unreadable);

@@ -2,6 +2,7 @@ package io.tenon.runtime.member.snapshot;
 
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.runtime.member.snapshot.IncomingState.IncomingDatabase;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
@@ -54,7 +55,8 @@ public final class EtcdDatabaseImport {
         databaseFiles.importing();
         LOG.info("importing etcd's database file={} size={}", file, Files.size(file));
         try {
-            LogMark mark = new StoreImport(session, this::progress).read(new IncomingDatabase(databaseFiles.form(), file, place, configuration, tree));
+            LogMark mark = new StoreImport(session, this::progress)
+                    .read(new IncomingDatabase(databaseFiles.form(), EncryptableFile.plain(file), place, configuration, tree));
             LOG.info("imported etcd's database file={} applied-index={} applied-term={}", file, mark.index(), mark.term());
         } catch (IOException | EngineCorruptException refused) {
             throw new IOException("etcd's database " + file + " cannot be imported: " + refused.getMessage()

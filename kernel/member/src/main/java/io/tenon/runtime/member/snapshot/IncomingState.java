@@ -6,6 +6,7 @@ import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.MemberJson;
 import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.BucketTally;
 import io.tenon.spi.storage.export.CanonicalReader;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
@@ -70,8 +70,8 @@ interface IncomingState {
      *                      etcd leaves an old one there when a cluster was restored from a backup
      * @param tree          the v2 store that belongs to it, as JSON; empty without one
      */
-    record IncomingDatabase(DatabaseForm form, Path file, UnaryOperator<LogMark> place, EtcdDatabaseImport.Configuration configuration, String tree)
-            implements IncomingState {
+    record IncomingDatabase(DatabaseForm form, EncryptableFile file, UnaryOperator<LogMark> place, EtcdDatabaseImport.Configuration configuration,
+                            String tree) implements IncomingState {
         private static final byte[] CONF_STATE = "confState".getBytes(StandardCharsets.US_ASCII);
 
         @Override

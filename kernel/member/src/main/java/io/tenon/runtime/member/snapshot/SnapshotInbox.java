@@ -6,6 +6,7 @@ import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.api.status.Lack;
 import io.tenon.runtime.member.snapshot.IncomingState.IncomingDatabase;
 import io.tenon.runtime.member.storage.EngineGenerations;
@@ -77,8 +78,9 @@ final class SnapshotInbox implements PeerInbox {
         receive(message, () -> {
             Path file = parts.databaseFiles().save(message.snapshot().index(), database, meter());
             try {
-                Snapshot snapshot = form.snapshotOf(file, message);
-                return take(snapshot, new IncomingDatabase(form, file, mark -> mark, (mark, _) -> confState(mark, snapshot), snapshot.data().toStringUtf8()));
+                Snapshot snapshot = form.snapshotOf(EncryptableFile.plain(file), message);
+                return take(snapshot, new IncomingDatabase(form, EncryptableFile.plain(file), mark -> mark,
+                        (mark, _) -> confState(mark, snapshot), snapshot.data().toStringUtf8()));
             } finally {
                 parts.databaseFiles().discard(file);
             }

@@ -6,6 +6,7 @@ import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.runtime.member.storage.FakeEngineSession;
 import io.tenon.spi.storage.export.DatabaseForm;
 import io.tenon.spi.storage.export.ExportSource;
@@ -14,7 +15,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,12 +44,12 @@ class OutgoingViewTest {
         }
 
         @Override
-        public void read(Path file, ExportedRows rows) {
+        public void read(EncryptableFile file, ExportedRows rows) {
             throw new AssertionError("only written here");
         }
 
         @Override
-        public Snapshot snapshotOf(Path file, Message message) throws IOException {
+        public Snapshot snapshotOf(EncryptableFile file, Message message) throws IOException {
             return message.snapshot();
         }
 

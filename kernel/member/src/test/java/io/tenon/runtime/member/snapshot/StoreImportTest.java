@@ -11,6 +11,7 @@ import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.runtime.member.snapshot.IncomingState.IncomingDatabase;
 import io.tenon.runtime.member.storage.FakeEngineSession;
 import io.tenon.runtime.member.storage.ImportBatch;
@@ -38,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class StoreImportTest {
+    private static final EncryptableFile FILE = EncryptableFile.plain(Path.of("db"));
     private static final LogMark MARK = new LogMark(3, 812);
 
     private final FakeEngineSession sender = new FakeEngineSession();
@@ -70,7 +72,7 @@ class StoreImportTest {
         new StoreImport(receiver, this::see).read(new IncomingState.IncomingExport(new ByteArrayInputStream(export), mark));
     }
 
-    /** Gives rows as if they had been read from a file. Has only the methods that the bundles of all releases have. */
+    /** Gives rows as if they had been read from a file. */
     private static DatabaseForm form(byte[] index, byte[] term) {
         return new DatabaseForm() {
             @Override
@@ -79,7 +81,7 @@ class StoreImportTest {
             }
 
             @Override
-            public void read(Path file, ExportedRows rows) throws IOException {
+            public void read(EncryptableFile file, ExportedRows rows) throws IOException {
                 rows.row(Bucket.KEY, key(1), new byte[10]);
                 rows.row(Bucket.MEMBERS, bytes("2"), bytes("{}"));
                 rows.row(Bucket.MEMBERS, bytes("f74c15fc7ff3553a"), bytes("{}"));
@@ -89,7 +91,7 @@ class StoreImportTest {
             }
 
             @Override
-            public Snapshot snapshotOf(Path file, Message message) throws IOException {
+            public Snapshot snapshotOf(EncryptableFile file, Message message) throws IOException {
                 return message.snapshot();
             }
 
@@ -114,7 +116,7 @@ class StoreImportTest {
 
     @Test
     void membersComeFromConfigurationAndV2Tree() throws IOException {
-        new StoreImport(receiver, this::see).read(new IncomingDatabase(form(key(812), key(3)), Path.of("db"), mark -> mark, (mark, members) -> {
+        new StoreImport(receiver, this::see).read(new IncomingDatabase(form(key(812), key(3)), FILE, mark -> mark, (mark, members) -> {
             assertEquals(Set.of(0xf74c15fc7ff3553aL, 2L, 3L), members);
             return new ConfState(List.of(2L), List.of(3L), List.of(), List.of(), false);
         }, TREE));
@@ -128,7 +130,7 @@ class StoreImportTest {
     }
 
     private void read(DatabaseForm form) throws IOException {
-        new StoreImport(receiver, this::see).read(new IncomingDatabase(form, Path.of("db"), mark -> mark, (mark, members) -> {
+        new StoreImport(receiver, this::see).read(new IncomingDatabase(form, FILE, mark -> mark, (mark, members) -> {
             assertEquals(MARK, mark);
             assertEquals(Set.of(0xf74c15fc7ff3553aL, 2L), members);
             return ConfState.ofVoters(List.of(1L, 2L));
