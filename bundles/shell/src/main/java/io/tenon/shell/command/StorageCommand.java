@@ -7,6 +7,7 @@ import io.tenon.api.Slot;
 import io.tenon.api.StatusCode;
 import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.contract.Contracts;
+import io.tenon.api.encryption.EncryptionStatus;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyValues;
@@ -43,7 +44,7 @@ import org.osgi.service.component.annotations.Reference;
 @Command.Name(function = "storage")
 public final class StorageCommand extends Command {
     private static final Help HELP = new Help("the engine, its size and keys; swaps and verifies it", List.of(
-            "storage                          the engine, its size, the number of keys, the engines deployed, the last swap",
+            "storage                          the engine, its size, the number of keys, its encryption, the engines deployed, the last swap",
             "storage swap ENGINE [OPTION...]  swaps the engine while the node serves",
             "    --dry-run     only checks whether the swap could begin, and what it needs",
             "    --wait        shows progress and returns when it is over; Ctrl-C ends the waiting, not the swap",
@@ -62,18 +63,21 @@ public final class StorageCommand extends Command {
     private final KeyHistory history;
     private final EngineSwaps swaps;
     private final KeyRecovery recovery;
+    private final EncryptionStatus.Source encryption;
     private final SwapSubcommand swapSubcommand;
     private final VerifySubcommand verifySubcommand;
 
     @Activate
     public StorageCommand(BundleContext bundles, @Reference(target = Slot.TARGET) StatusBoard board, @Reference(target = Slot.TARGET) KeyValues keys,
                           @Reference(target = Slot.TARGET) KeyHistory history, @Reference(target = Slot.TARGET) EngineSwaps swaps,
-                          @Reference(target = Slot.TARGET) StoreChecks checks, @Reference(target = Slot.TARGET) Contracts contracts) {
+                          @Reference(target = Slot.TARGET) StoreChecks checks, @Reference(target = Slot.TARGET) Contracts contracts,
+                          @Reference(target = Slot.TARGET) EncryptionStatus.Source encryption) {
         super(HELP, "--dry-run", "--wait", "--rate SIZE", "--hand-over");
         this.board = board;
         this.keys = keys;
         this.history = history;
         this.swaps = swaps;
+        this.encryption = encryption;
         recovery = contracts.slot(KeyRecovery.class);
         swapSubcommand = new SwapSubcommand(swaps);
         verifySubcommand = new VerifySubcommand(checks);
@@ -142,6 +146,7 @@ public final class StorageCommand extends Command {
         recovery.bin().ifPresent(bin -> report.fact("recycle bin", "recycleBinBytes", Cell.bytes(bin.sizeBytes())
                 .reads(AmountFormat.bytes(bin.sizeBytes()) + " of " + AmountFormat.bytes(bin.limitBytes()) + ", values of " + AmountFormat.count(bin.keys())
                         + " deleted keys")));
+        EncryptionFacts.add(report, encryption.read());
         report.fact("deployed", Cell.list(swaps.engines()));
         swaps.progress().ifPresent(swap -> swap(report, swap));
         swaps.previous().ifPresent(store -> report.fact("previous", previous(store))

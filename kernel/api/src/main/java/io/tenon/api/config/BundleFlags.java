@@ -59,6 +59,10 @@ public record BundleFlags(String bundle, List<Declared> flags, Map<Setting, Stri
         HOLDS_START,
         /** A text flag of the bundle that makes it the {@link ManagingBundle} if it is not empty. */
         MANAGES_MEMBERS_WITH,
+        /** A text flag with the key for the member's files, which the kernel reads: see {@link io.tenon.api.encryption.KeyFlags}. */
+        ENCRYPTS_WITH,
+        /** A text flag with a former key, which confirms a change of the key at a start. */
+        DECRYPTS_WITH,
         /** A flag that turns on the {@link io.tenon.api.backup.ChangeFeed}, which has to record before the bundle starts. */
         CHANGE_FEED_WITH,
         /** A flag with the memory limit of that feed. */

@@ -40,6 +40,11 @@ public final class Keyring {
         return keys.current;
     }
 
+    /** True if there is a current or a former key. */
+    public boolean hasKeys() {
+        return !keys.all.isEmpty();
+    }
+
     /** The current or former key with this id. */
     public DataKey find(String id) throws MissingKeyException {
         for (DataKey key : keys.all) {

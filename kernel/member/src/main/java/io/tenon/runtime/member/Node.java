@@ -18,6 +18,7 @@ import io.tenon.runtime.member.apply.StateMachines;
 import io.tenon.runtime.member.bootstrap.Bootstrap;
 import io.tenon.runtime.member.bootstrap.ForceNewCluster;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
+import io.tenon.runtime.member.encryption.DirectoryKeys;
 import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.runtime.member.folder.EngineOpener;
 import io.tenon.runtime.member.folder.RecoveryCheck;
@@ -107,7 +108,16 @@ public final class Node {
 
     /** True if there is no log yet: then the flags decide the node's identity. Blocks on the disk. */
     public boolean isNew(LogStore store) throws IOException {
-        return store.identify(DataDirectory.of(config).logLocation(config)).isEmpty();
+        return store.identify(logLocation()).isEmpty();
+    }
+
+    /** Whether the data directory has a log, a store or a database of etcd. Blocks on the disk. */
+    public DirectoryKeys.Contents contents(LogStore store) throws IOException {
+        return isNew(store) && environment.engines().manifest().isEmpty() && !needsDatabaseForm() ? DirectoryKeys.Contents.NONE : DirectoryKeys.Contents.SOME;
+    }
+
+    private LogLocation logLocation() {
+        return DataDirectory.of(config).logLocation(config).with(environment.engines().keys());
     }
 
     /** Creates the folders of a member without a log, and refuses data of an earlier log, before other members are told that there is none. */
@@ -174,7 +184,7 @@ public final class Node {
     }
 
     private InspectedLog inspectLog(Providers from) throws IOException, StartRefusedException {
-        LogLocation location = DataDirectory.of(config).logLocation(config);
+        LogLocation location = logLocation();
         if (!isNew(from.log())) {
             return from.log().inspect(location, host);
         }
@@ -279,7 +289,10 @@ public final class Node {
      * @param state that the last session handed over; without it, or if it is not accepted, the log is read
      */
     public void reopenLog(NodeParts parts, LogStore store, Optional<Handover> state) throws IOException {
-        LogLocation location = DataDirectory.of(config).logLocation(config);
+        if (environment.engines().keys().hasKeys()) {
+            DirectoryKeys.requireSupport(store);
+        }
+        LogLocation location = logLocation();
         Optional<LogSession> continued = state.isPresent() ? store.takeOver(location, state.get(), host) : Optional.empty();
         parts.log().put(continued.isPresent() ? continued.get() : store.open(location, host));
         LOG.info("opened the log again taken-over={} last-index={}", continued.isPresent(), parts.log().lastIndex());

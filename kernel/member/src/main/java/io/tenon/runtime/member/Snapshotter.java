@@ -45,7 +45,7 @@ final class Snapshotter {
         LogMark applied = node.applyLoop().applied();
         trigger.cut(node.snapshots().installedIndex());
         long bytes = node.applyLoop().appliedBytes();
-        Due due = applied.index() > dueAfterIndex || canAddV2Keys() ? Due.SNAPSHOT
+        Due due = applied.index() > dueAfterIndex || canAddV2Keys() || isWanted(applied) ? Due.SNAPSHOT
                 : trigger.due(applied.index(), bytes, node.generations().flushesWholeStore() ? Flush.WHOLE_STORE : Flush.CHANGES);
         if (running.isPresent() || due == Due.NOTHING || !node.storage().attached() || !node.machines().complete() || node.consensus().get().isEmpty()) {
             return;
@@ -79,6 +79,10 @@ final class Snapshotter {
             }
         };
         node.storage().flush(applied, nowNanos, new StorageCoordinator.Outcome<>(onDurable, () -> node.applyLoop().mustRun(this::end)));
+    }
+
+    private boolean isWanted(LogMark applied) {
+        return node.snapshots().isWantedAt(applied.index()) && !node.applyLoop().isReplacing() && node.generations().previous().isEmpty();
     }
 
     /** A snapshot without the keys of the v2 API is replaced as soon as possible, because etcd reads them only there. A trial skips all snapshots. */

@@ -20,6 +20,7 @@ import io.tenon.runtime.member.bootstrap.MembershipAdvice;
 import io.tenon.runtime.member.bootstrap.StartKind;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.consensus.ElectionOptions;
+import io.tenon.runtime.member.encryption.KeyChange;
 import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.runtime.member.folder.LocalEngineDirectory;
 import io.tenon.runtime.member.leader.LeadershipHandover;
@@ -89,7 +90,9 @@ final class Lifecycle implements ProviderTracker.Listener {
     private final ProviderTracker providerTracker;
     private final StartKind startKind;
     private final Node node;
+    private final KeyServices keys;
     private final StartGate gate;
+    private final ProblemSources problemSources;
     private final StatusService status;
     private final Readiness readiness;
     private final StartChecks startChecks;
@@ -126,21 +129,23 @@ final class Lifecycle implements ProviderTracker.Listener {
         startKind = StartKind.of(config, new StartKind.Host(thread, providerTracker, services.peerAddresses(),
                 applicant -> bundles.registerService(Applicant.class, applicant, new Hashtable<>())::unregister, this::bootIfWaiting));
         peerUrlsChecked = startKind.updatesPeerUrls();
-        node = new Node(config, new Node.Environment(services.loopsOfMember(), new LocalEngineDirectory(DataDirectory.of(config)),
+        engineSwaps = new EngineSwapService(thread, () -> providerTracker.all(StorageEngine.class), this::handOver, shutdown::restart);
+        keys = new KeyServices(bundles, config, providerTracker, engineSwaps);
+        node = new Node(config, new Node.Environment(services.loopsOfMember(), new LocalEngineDirectory(DataDirectory.of(config), keys.keyring()),
                 System::currentTimeMillis, new Random()::nextLong, startKind, services.peerAddresses(), services.databaseFiles(), shutdown::fail));
         shutdown.adviseOnFailure(node::trialAdvice);
-        gate = new StartGate(node, providerTracker, new StartGate.Inputs(startKind, services.databaseFiles(), services.options()));
-        status = new StatusService(config, services, this::startLacks, new ProblemSources(bundles));
+        gate = new StartGate(node, providerTracker, new StartGate.Inputs(startKind, services.databaseFiles(), services.options(), keys::load));
+        problemSources = new ProblemSources(bundles);
+        status = new StatusService(config, services, this::startLacks, problemSources);
         authRequirement = new AuthRequirement(config, services.slots().service(Gate.class));
         var progress = new StartChecks.Progress(() -> services.slots().isProvided(Gate.class),
                 () -> bundles.getBundle(0).getState() == Bundle.STARTING || trialVersions.isStarting(), this::expectsCheckBack);
         startChecks = new StartChecks(config, () -> providerTracker.withBundleNames(StartCheck.class), progress, shutdown::fail);
         readiness = new Readiness(thread, this::mayServe, services.slots().cluster()::clusterVersion, this::isEnding);
         versions = new VersionsFile(config, services.slots().cluster(), thread);
-        engineSwaps = new EngineSwapService(thread, () -> providerTracker.all(StorageEngine.class), this::handOver, shutdown::restart);
         registries = List.of(Seat.of(ElectionOption.class, read -> { }, services.options()::remove),
                 Seat.of(PeerTransport.class, services.transports()::add, services.transports()::remove),
-                services.slots().peerCallsSeat(),
+                services.slots().peerCallsSeat(), keys.seat(),
                 Seat.of(DatabaseForm.class, form -> services.databaseFiles().form(Optional.of(form)),
                         gone -> services.databaseFiles().form(providerTracker.first(DatabaseForm.class))),
                 Seat.of(ClusterDiscovery.class, asked -> { }, startKind::left));
@@ -157,9 +162,14 @@ final class Lifecycle implements ProviderTracker.Listener {
         return engineSwaps;
     }
 
+    /** Changes the key of the member's files. */
+    KeyChange keyChange() {
+        return keys.change();
+    }
+
     void start() throws InvalidSyntaxException {
         Stream<Class<?>> registered = registries.stream().map(Seat::contract);
-        providerTracker.track(Stream.of(registered, services.slots().contracts().stream(), MemberSeats.CONTRACTS.stream(),
+        providerTracker.track(Stream.of(registered, services.slots().contracts().stream(), MemberSeats.CONTRACTS.stream(), KeyServices.CONTRACTS.stream(),
                         Stream.of(StartCheck.class, ClientDrain.class, Lack.class))
                 .flatMap(contracts -> contracts).distinct().toList());
         thread.executeIn(WARNING_INTERVAL_NANOS, this::warnWhileWaiting);
@@ -338,6 +348,7 @@ final class Lifecycle implements ProviderTracker.Listener {
         checkPeerUrls(now);
         shutdown.serving();
         isReady = true;
+        keys.change().started(now);
         // For the launcher, which does not share the kernel's classes.
         Supplier<Optional<String>> restartRefusal = () -> startChecks.restartRefusal().or(authRequirement::restartRefusal);
         bundles.registerService(Supplier.class, restartRefusal, new Hashtable<>(Map.of("tenon.restart.refusal", true)));
@@ -363,6 +374,7 @@ final class Lifecycle implements ProviderTracker.Listener {
     void stopMember(Consumer<Duration> postponeExit, LongConsumer stopFilters) {
         boolean first = !stopping.getAndSet(true);
         startKind.giveUp();
+        keys.change().stopping();
         if (first && !shutdown.isFailure() && state instanceof NodeState.Running running) {
             Duration timeout = config.timing().requestTimeout();
             LeadershipHandover leadership = running.member().leadership();
@@ -442,6 +454,7 @@ final class Lifecycle implements ProviderTracker.Listener {
     void stop() {
         stopMember(delay -> { }, deadlineNanos -> { });
         providerTracker.close();
+        problemSources.close();
         thread.close();
         services.threads().close();
     }

@@ -2,6 +2,7 @@ package io.tenon.runtime.host;
 
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Consensus;
+import io.tenon.api.encryption.KeyFlags;
 import io.tenon.api.status.Lack;
 import io.tenon.runtime.host.deploy.Complaint;
 import io.tenon.runtime.host.deploy.NodeHealth;
@@ -94,10 +95,18 @@ record LifecycleHealth(Lifecycle lifecycle, ProviderTracker providerTracker, Lif
         if (changed.stream().anyMatch(flag -> flag.matches("log-(level|format|outputs|rotation-config-json)|enable-log-rotation"))) {
             log.follow(config.flags(), changed);
         }
+        if (KeyFlags.declared().map(KeyFlags::flag).filter(changed::contains).isPresent()) {
+            lifecycle.keyChange().followFlags();
+        }
         lifecycle.ask(() -> {
             lifecycle.status().parts().ifPresent(NodeParts::followFlags);
             return true;
         });
+    }
+
+    @Override
+    public void followNextStart(NodeConfig next) {
+        lifecycle.keyChange().followNextStart(next);
     }
 
     @Override

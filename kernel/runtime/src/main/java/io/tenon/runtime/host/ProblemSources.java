@@ -79,7 +79,6 @@ final class ProblemSources {
         }
     }
 
-    /** The framework ends the tracking when the kernel's bundle stops. */
     ProblemSources(BundleContext bundles) {
         sources = new ServiceTracker<>(bundles, filter(), null) {
             @Override
@@ -90,6 +89,11 @@ final class ProblemSources {
             }
         };
         sources.open();
+    }
+
+    /** Called while the kernel's bundle is still valid, because it provides sources itself. */
+    void close() {
+        sources.close();
     }
 
     private static Filter filter() {

@@ -29,7 +29,12 @@ final class StartGate {
     private volatile Supplier<List<Lack>> lacks = List::of;
 
     /** Start-up inputs that are not OSGi services. */
-    record Inputs(StartKind kind, EtcdDatabaseFiles databaseFiles, ElectionOptions options) {
+    record Inputs(StartKind kind, EtcdDatabaseFiles databaseFiles, ElectionOptions options, Keys keys) {
+    }
+
+    /** As {@link KeyServices#load}. */
+    interface Keys {
+        Optional<Lack> load(Node node, LogStore log, StorageEngine engine) throws IOException, StartRefusedException;
     }
 
     StartGate(Node node, DeployedProviders providerTracker, Inputs known) {
@@ -53,6 +58,11 @@ final class StartGate {
                 .map(StartKind::lack).toList();
         lacks = () -> missing;
         if (!missing.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Lack> keyProvider = known.keys().load(node, log.get(), engine.get());
+        if (keyProvider.isPresent()) {
+            lacks = () -> List.of(keyProvider.get());
             return Optional.empty();
         }
         Optional<Supplier<Lack>> awaited = known.kind().awaited(node, log.get());

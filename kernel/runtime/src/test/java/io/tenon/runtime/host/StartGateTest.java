@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,7 +81,7 @@ class StartGateTest {
         StartKind kind = StartKind.of(config, new StartKind.Host(thread, providers, addresses, _ -> Assertions.fail("no flag asks for an offer"), () -> { }));
         var node = new Node(config, new Node.Environment(new ManualLoopHost(), new LocalEngineDirectory(DataDirectory.of(config)), () -> 0, () -> 0,
                 kind, addresses, files, Assertions::fail));
-        return new StartGate(node, providers, new StartGate.Inputs(kind, files, new ElectionOptions()));
+        return new StartGate(node, providers, new StartGate.Inputs(kind, files, new ElectionOptions(), (_, _, _) -> Optional.empty()));
     }
 
     @ParameterizedTest

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -383,7 +384,9 @@ public abstract class StorageEngineContract {
 
     @Test
     void inUseSizeNeverExceedsAllocatedSize() throws EngineException {
-        session.commit(batch().put(Bucket.KEY, bytes("a"), new byte[1 << 20]), mark(1));
+        byte[] incompressible = new byte[1 << 20];
+        new Random(1).nextBytes(incompressible);
+        session.commit(batch().put(Bucket.KEY, bytes("a"), incompressible), mark(1));
         session.flush();
         assertTrue(session.size().allocatedBytes() >= 1 << 20, session.size().toString());
         assertTrue(session.size().inUseBytes() > 0, session.size().toString());

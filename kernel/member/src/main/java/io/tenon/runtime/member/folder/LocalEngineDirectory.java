@@ -1,6 +1,7 @@
 package io.tenon.runtime.member.folder;
 
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.runtime.member.storage.CheckRecord;
 import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.runtime.member.storage.GradualDeletion;
@@ -20,9 +21,20 @@ import java.util.stream.Stream;
 /** {@code member/tenon} on a real disk. */
 public final class LocalEngineDirectory implements EngineDirectory {
     private final DataDirectory data;
+    private final Keyring keys;
 
     public LocalEngineDirectory(DataDirectory data) {
+        this(data, new Keyring());
+    }
+
+    public LocalEngineDirectory(DataDirectory data, Keyring keys) {
         this.data = data;
+        this.keys = keys;
+    }
+
+    @Override
+    public Keyring keys() {
+        return keys;
     }
 
     @Override

@@ -47,6 +47,8 @@ public final class Snapshots {
     private boolean underWay;
     private long installedIndex;
     private volatile boolean lacksV2Keys;
+    private volatile long newestIndex;
+    private volatile long wantedIndex;
 
     /**
      * The parts of a node that snapshots use.
@@ -63,6 +65,21 @@ public final class Snapshots {
         sender = new SnapshotSender(parts);
         inbox = new SnapshotInbox(parts);
         forClients = new ClientSnapshots(parts.databaseFiles, parts.storage.times(), parts.onFailure);
+    }
+
+    /** Asks for a snapshot at this index or later, in the place of an earlier request. Thread-safe. */
+    public void want(long index) {
+        wantedIndex = index;
+    }
+
+    /** True if a snapshot at this index would fulfil an open request. */
+    public boolean isWantedAt(long index) {
+        return newestIndex < wantedIndex && wantedIndex <= index;
+    }
+
+    /** The index of the newest snapshot in the log. Thread-safe. */
+    public long newestIndex() {
+        return newestIndex;
     }
 
     /** Sends the state to other members. Thread-safe. */
@@ -216,6 +233,7 @@ public final class Snapshots {
 
     /** The log has this snapshot as its newest. Called on the apply loop, or before it starts. */
     public void noteNewest(Snapshot snapshot) {
+        newestIndex = snapshot.index();
         if (snapshot.index() >= installedIndex) {
             lacksV2Keys = OmittedV2Keys.isMarkedIn(snapshot.data());
         }

@@ -2,6 +2,7 @@ package io.tenon.runtime.member.storage;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.disk.SealedText;
+import io.tenon.runtime.member.encryption.EncryptedRows;
 import io.tenon.spi.storage.Bucket;
 import java.io.IOException;
 import java.io.InputStream;
@@ -64,7 +65,8 @@ public record CheckRecord(StorePlace place, long revision, long epochMillis) {
      * thread does not end the write.
      */
     public void write(Path file) throws IOException {
-        ByteString key = place.key().substring(0, Math.min(MAX_KEY_BYTES, place.key().size()));
+        // The name of a user or of a v2 key must not be readable beside an encrypted store. The check then repeats that bucket.
+        ByteString key = place.key().substring(0, EncryptedRows.hasNames(place.bucket()) ? 0 : Math.min(MAX_KEY_BYTES, place.key().size()));
         String body = "tenon check 1\nbucket=" + place.bucket().bucketName() + "\nkey=" + HexFormat.of().formatHex(key.toByteArray())
                 + "\nrevision=" + revision + "\ntime=" + Math.max(0, epochMillis) + "\n";
         byte[] bytes = SealedText.ISO_8859_1.seal(body).getBytes(StandardCharsets.ISO_8859_1);

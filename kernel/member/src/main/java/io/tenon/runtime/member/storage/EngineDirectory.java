@@ -1,5 +1,6 @@
 package io.tenon.runtime.member.storage;
 
+import io.tenon.api.encryption.Keyring;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -7,6 +8,11 @@ import java.util.Optional;
 
 /** MANIFEST and the engines' folders beside it. All calls block on the disk. */
 public interface EngineDirectory {
+
+    /** The keys of the files in this data directory; none on a disk that has no place for their record. */
+    default Keyring keys() {
+        return new Keyring();
+    }
 
     /** Makes missing folders of the data directory. */
     void prepare() throws IOException;

@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.encryption.Keyring;
+import io.tenon.runtime.member.encryption.EncryptedStore;
+import io.tenon.spi.encryption.DataKey;
 import io.tenon.spi.storage.EngineClosedException;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
@@ -18,7 +21,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -40,6 +45,8 @@ public final class EngineGenerations {
     /** The engine for new sessions, while its bundle is there. Written by the lifecycle thread. */
     private volatile Optional<StorageEngine> engine = Optional.empty();
     private volatile String engineId = "";
+    /** The key of each folder that was opened; empty for a plain store. */
+    private final Map<Path, Optional<String>> keyIds = new ConcurrentHashMap<>();
     private final GenerationLock lock = new GenerationLock();
     private volatile Optional<Manifest.Previous> previous = Optional.empty();
     /** The last generation of a swap. Its number is not used again, because a call of an engine that hangs may still write to its folder. */
@@ -91,18 +98,41 @@ public final class EngineGenerations {
 
     /** @throws EngineException also without the engine's bundle */
     public EngineSession open(Manifest manifest) throws EngineException {
-        return present().open(directory.folder(manifest), options);
+        return open(present(), directory.folder(manifest));
     }
 
     /** Opens a store of any engine with the node's options. */
     public EngineSession open(StorageEngine with, Path folder) throws EngineException {
+        return withKey(with, folder, with.open(folder, options));
+    }
+
+    /** As {@link #open(StorageEngine, Path)}, but never encrypted, for a test of the engine itself. */
+    public EngineSession openScratch(StorageEngine with, Path folder) throws EngineException {
         return with.open(folder, options);
+    }
+
+    private EngineSession withKey(StorageEngine with, Path folder, EngineSession stored) throws EngineException {
+        EngineSession session = EncryptedStore.around(with, stored, keys());
+        keyIds.put(folder, EncryptedStore.keyId(session));
+        return session;
+    }
+
+    /** The keys of the data directory. */
+    public Keyring keys() {
+        return directory.keys();
+    }
+
+    /** True if the store that MANIFEST names was opened with the current key, or is plain and there is none. Thread-safe. */
+    public boolean hasCurrentKey() throws IOException {
+        return keys().current().map(DataKey::id).equals(keyIds.get(directory.folder(directory.manifest().orElseThrow())));
     }
 
     /** As {@link #open(Manifest)}, for the generation that MANIFEST names. */
     public EngineSession openInUse(Manifest manifest) throws EngineException {
         Optional<Path> database = directory.etcdDatabase();
-        return database.isPresent() ? present().openInUse(directory.folder(manifest), database.get(), options) : open(manifest);
+        StorageEngine with = present();
+        Path folder = directory.folder(manifest);
+        return database.isPresent() ? withKey(with, folder, with.openInUse(folder, database.get(), options)) : open(with, folder);
     }
 
     /**
@@ -208,7 +238,7 @@ public final class EngineGenerations {
     /** Opens a generation later, with the engine that is there now. */
     public Opening opening(Manifest manifest) throws EngineException {
         StorageEngine with = present();
-        return () -> with.open(directory.folder(manifest), options);
+        return () -> open(with, directory.folder(manifest));
     }
 
     /** A session that is to be opened. */
@@ -239,7 +269,7 @@ public final class EngineGenerations {
         directory.create(directory.folder(next));
         boolean open = false;
         try {
-            Opened opened = new Opened(next, with.open(directory.folder(next), options), with);
+            Opened opened = new Opened(next, open(with, directory.folder(next)), with);
             open = true;
             return opened;
         } finally {
@@ -267,6 +297,7 @@ public final class EngineGenerations {
      */
     public void discard(Manifest manifest, Optional<EngineSession> session) {
         Path folder = directory.folder(manifest);
+        keyIds.remove(folder);
         session.ifPresent(open -> orWarn("closed", folder, open::close));
         orWarn("removed", folder, () -> {
             if (directory.exists(folder)) {

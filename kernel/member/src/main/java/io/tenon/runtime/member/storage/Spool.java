@@ -1,6 +1,8 @@
 package io.tenon.runtime.member.storage;
 
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.encryption.Keyring;
+import io.tenon.spi.encryption.DataKey;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
@@ -8,6 +10,7 @@ import io.tenon.spi.storage.SealedBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
@@ -15,12 +18,14 @@ import java.util.zip.CRC32C;
 
 /**
  * The batches that were committed to the serving engine since its copy began, in a file, in order. The engine's thread appends, the thread
- * that fills the copy reads; each record is {@code length crc32c term index changes}, numbers big-endian. It is never read after a crash, so
+ * that fills the copy reads; each record is {@code length crc32c sealed term index changes}, numbers big-endian. It is never read after a crash, so
  * nothing is synced. A full spool or disk only fails the swap.
  */
 public final class Spool implements AutoCloseable {
     private static final String FILE = "batches";
-    private static final int HEAD_BYTES = 2 * Integer.BYTES;
+    /** The last byte is 1 if the rest of the record is sealed. */
+    private static final int HEAD_BYTES = 2 * Integer.BYTES + 1;
+    private static final byte[] CONTEXT = FILE.getBytes(StandardCharsets.US_ASCII);
     private static final int MARK_BYTES = 2 * Long.BYTES;
     /** The kind, the bucket and two lengths. */
     private static final long MAX_CHANGE_HEAD_BYTES = 2 + 2 * Integer.BYTES;
@@ -30,6 +35,7 @@ public final class Spool implements AutoCloseable {
     private final Path file;
     private final FileChannel channel;
     private final long mostBytes;
+    private final Keyring keys;
     private volatile long writtenBytes;
     private volatile Optional<String> failure = Optional.empty();
     /** Written by the reader alone. */
@@ -39,7 +45,8 @@ public final class Spool implements AutoCloseable {
     public record Record(LogMark mark, SealedBatch batch) {
     }
 
-    private Spool(Path file, FileChannel channel, long mostBytes) {
+    private Spool(Path file, FileChannel channel, long mostBytes, Keyring keys) {
+        this.keys = keys;
         this.file = file;
         this.channel = channel;
         this.mostBytes = mostBytes;
@@ -49,9 +56,9 @@ public final class Spool implements AutoCloseable {
      * @param folder    an empty folder for the spool alone
      * @param mostBytes limit of the file, including what was already read
      */
-    public static Spool in(Path folder, long mostBytes) throws IOException {
+    public static Spool in(Path folder, long mostBytes, Keyring keys) throws IOException {
         Path file = folder.resolve(FILE);
-        return new Spool(file, FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE), mostBytes);
+        return new Spool(file, FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE), mostBytes, keys);
     }
 
     /** The engine's thread. A failure is kept for the reader. */
@@ -77,8 +84,8 @@ public final class Spool implements AutoCloseable {
         }
     }
 
-    private static ByteBuffer encode(LogMark mark, SealedBatch batch, long changesBytes) {
-        ByteBuffer record = ByteBuffer.allocate(Math.toIntExact(HEAD_BYTES + MARK_BYTES + changesBytes));
+    private ByteBuffer encode(LogMark mark, SealedBatch batch, long changesBytes) {
+        ByteBuffer record = ByteBuffer.allocate(Math.toIntExact(HEAD_BYTES + MARK_BYTES + changesBytes + DataKey.MAX_OVERHEAD_BYTES));
         record.position(HEAD_BYTES).putLong(mark.term()).putLong(mark.index());
         batch.replay(new SealedBatch.Visitor() {
             @Override
@@ -91,6 +98,8 @@ public final class Spool implements AutoCloseable {
                 record.put(DELETE).put((byte) bucket.ordinal()).putInt(key.length).put(key);
             }
         });
+        keys.current().map(key -> key.seal(record.slice(HEAD_BYTES, record.position() - HEAD_BYTES), CONTEXT))
+                .ifPresent(sealed -> record.position(HEAD_BYTES - 1).put((byte) 1).put(sealed));
         record.putInt(0, record.position() - HEAD_BYTES).putInt(Integer.BYTES, crc(record.array(), HEAD_BYTES, record.position() - HEAD_BYTES));
         return record.flip();
     }
@@ -130,6 +139,7 @@ public final class Spool implements AutoCloseable {
         if (crc(body.array(), 0, length) != expected) {
             throw new EngineCorruptException(file + " has changed on disk");
         }
+        body = head.get() == 0 ? body : ByteBuffer.wrap(keys.open(body, CONTEXT));
         LogMark mark = new LogMark(body.getLong(), body.getLong());
         return Optional.of(new Record(mark, decode(body)));
     }

@@ -1,5 +1,6 @@
 package io.tenon.runtime.member.swap;
 
+import io.tenon.runtime.member.encryption.EncryptedStore;
 import io.tenon.spi.storage.EngineSession;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -64,7 +65,8 @@ final class EngineGuard {
 
     /** The engine's own session, for a member that serves from it. */
     static EngineSession unguarded(EngineSession session) {
-        return session instanceof Proxy && Proxy.getInvocationHandler(session) instanceof GuardedCalls calls ? (EngineSession) calls.target : session;
+        return EncryptedStore.replacingInner(session,
+                inner -> inner instanceof Proxy && Proxy.getInvocationHandler(inner) instanceof GuardedCalls calls ? (EngineSession) calls.target : inner);
     }
 
     private record GuardedCalls(EngineGuard guard, Object target) implements InvocationHandler {

@@ -43,7 +43,7 @@ final class EngineProbe {
     void run(EngineGenerations generations, StorageEngine engine, Path scratch) throws IOException {
         Path store = Files.createDirectory(scratch.resolve("probe"));
         Path flushed = scratch.resolve("flushed");
-        try (EngineSession session = generations.open(engine, store)) {
+        try (EngineSession session = generations.openScratch(engine, store)) {
             commit(session, KEYS, Optional.of("00ff"));
             check(session, "it does not return its rows in the order of unsigned bytes");
             try (EngineView older = session.view()) {
@@ -60,11 +60,11 @@ final class EngineProbe {
             session.size();
             session.reclaim(1);
         }
-        try (EngineSession session = generations.open(engine, store)) {
+        try (EngineSession session = generations.openScratch(engine, store)) {
             check(session, "it has other rows after it was closed and opened again");
         }
         if (Files.exists(flushed)) {
-            try (EngineSession session = generations.open(engine, flushed)) {
+            try (EngineSession session = generations.openScratch(engine, flushed)) {
                 check(session, "its files lack rows after a flush, so a crash would lose them");
             }
         }

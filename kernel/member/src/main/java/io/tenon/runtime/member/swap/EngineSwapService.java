@@ -93,12 +93,24 @@ public final class EngineSwapService implements EngineSwaps {
             SwapRunner now = runner();
             StorageEngine target = target(plan);
             now.check(target, plan);
+            // The new store gets the current key anyway.
+            endRewrite("another swap begins");
             if (plan.handOver()) {
                 handOver.run();
             }
             boolean isShipped = target.getClass().getPackageName().equals("io.tenon.storage." + plan.engine());
             return isShipped ? now.begin(target, plan) : now.beginTrial(target, plan, System::nanoTime);
         });
+    }
+
+    /** Begins a swap to the serving engine, which gives the store the current key, and returns its progress. That engine needs no trial. */
+    public Supplier<SwapProgress> rewrite() throws SwapRefusedException {
+        return inTurn(() -> runner().rewrite(target(SwapPlan.to(runner().engineId()))));
+    }
+
+    /** Ends the swap of {@link #rewrite}, if it runs, and waits for that. */
+    public void endRewrite(String why) {
+        runner.ifPresent(now -> now.endRewrite(why));
     }
 
     @Override

@@ -7,12 +7,14 @@ import io.tenon.api.swap.SwapPlan;
 import io.tenon.api.swap.SwapProgress;
 import io.tenon.api.swap.SwapRefusedException;
 import io.tenon.runtime.member.NodeParts;
+import io.tenon.runtime.member.encryption.EncryptedStore;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.runtime.member.storage.RowCursor;
 import io.tenon.spi.storage.EngineSize;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -20,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** The swaps of a booted node, one at a time. They begin on one thread; any thread may call the other methods. */
 public final class SwapRunner {
@@ -36,6 +39,8 @@ public final class SwapRunner {
     /** A swap that has ended is dropped: it would keep both sessions, their caches and the class loaders of their bundles. */
     private final AtomicReference<Optional<EngineSwap>> running = new AtomicReference<>(Optional.empty());
     private volatile Optional<SwapProgress> lastResult = Optional.empty();
+    /** The last swap for a change of the key. */
+    private volatile WeakReference<EngineSwap> rewrite = new WeakReference<>(null);
     /** Present while an added engine opens its empty store, which is before its swap runs. */
     private volatile Optional<EngineGuard> opening = Optional.empty();
 
@@ -51,9 +56,12 @@ public final class SwapRunner {
     /** @throws SwapRefusedException it cannot begin; the message says what the operator can do */
     public SwapCheck check(StorageEngine target, SwapPlan plan) throws SwapRefusedException {
         String from = node.generations().engineId();
-        // A swap to the same engine migrates the store to the engine's newest format.
-        if (target.id().equals(from) && storedFormat() >= target.formatVersion()) {
+        // A swap to the same engine migrates the store to the engine's newest format, and to the current key.
+        if (target.id().equals(from) && isUpToDate(target)) {
             throw new SwapRefusedException("engine " + from + " serves already, and its store has the newest format");
+        }
+        if (target.keepsEtcdDatabase() && node.generations().keys().current().isPresent()) {
+            throw new SwapRefusedException(EncryptedStore.refusal(target) + "; turn encryption off first");
         }
         if (!node.storage().attached()) {
             throw new SwapRefusedException("the bundle of engine " + from + " is away; start it first");
@@ -81,9 +89,9 @@ public final class SwapRunner {
         return check;
     }
 
-    private int storedFormat() throws SwapRefusedException {
+    private boolean isUpToDate(StorageEngine engine) throws SwapRefusedException {
         try {
-            return node.generations().directory().manifest().orElseThrow().formatVersion();
+            return node.generations().directory().manifest().orElseThrow().formatVersion() >= engine.formatVersion() && node.generations().hasCurrentKey();
         } catch (IOException failure) {
             throw new SwapRefusedException("cannot read MANIFEST: " + failure.getMessage());
         }
@@ -123,6 +131,26 @@ public final class SwapRunner {
      */
     public SwapProgress beginTrial(StorageEngine target, SwapPlan plan, LongSupplier clockNanos) throws SwapRefusedException {
         return open(target, plan, Optional.of(new EngineGuard(plan.engine(), clockNanos)));
+    }
+
+    String engineId() {
+        return node.generations().engineId();
+    }
+
+    /** See {@link EngineSwapService#rewrite}. */
+    synchronized Supplier<SwapProgress> rewrite(StorageEngine serving) throws SwapRefusedException {
+        SwapPlan plan = SwapPlan.to(serving.id());
+        check(serving, plan);
+        SwapProgress begun = begin(serving, plan);
+        rewrite = new WeakReference<>(running.get().orElse(null));
+        return running.get().<Supplier<SwapProgress>>map(swap -> swap::progress).orElse(() -> lastResult.orElse(begun));
+    }
+
+    void endRewrite(String why) {
+        running.get().filter(rewrite::refersTo).ifPresent(swap -> {
+            swap.cancel(why);
+            await(swap);
+        });
     }
 
     private synchronized SwapProgress open(StorageEngine target, SwapPlan plan, Optional<EngineGuard> guard) throws SwapRefusedException {

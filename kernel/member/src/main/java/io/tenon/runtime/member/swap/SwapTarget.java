@@ -47,7 +47,7 @@ final class SwapTarget {
         spoolPlace = new Manifest(SPOOL, 0, opened.manifest().generation());
         try {
             generations.directory().create(generations.directory().folder(spoolPlace));
-            spool = Spool.in(generations.directory().folder(spoolPlace), maxSpoolBytes);
+            spool = Spool.in(generations.directory().folder(spoolPlace), maxSpoolBytes, generations.keys());
         } catch (IOException | RuntimeException failure) {
             generations.discard(spoolPlace, Optional.empty());
             generations.discard(opened.manifest(), Optional.of(opened.session()));

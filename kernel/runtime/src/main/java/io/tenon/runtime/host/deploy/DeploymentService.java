@@ -113,6 +113,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
                 return new DeployOutcome.Refused(invalid.getMessage());
             } finally {
                 state.choose(lasting);
+                changer.health().followNextStart(state.flags.lasting().config());
             }
         });
     }

@@ -1,5 +1,6 @@
 package io.tenon.runtime.host.deploy;
 
+import io.tenon.api.config.NodeConfig;
 import io.tenon.api.status.Lack;
 import java.time.Duration;
 import java.util.List;
@@ -52,6 +53,10 @@ public interface NodeHealth {
 
     /** Gives the values in force to the process's log, and to the parts of the member if it runs. Blocks until they have them. */
     void followFlags(Set<String> changed);
+
+    /** Tells the flags that the next start will have, after a command has saved its choices. Returns at once. */
+    default void followNextStart(NodeConfig next) {
+    }
 
     /** True if another member is known to lead. */
     boolean isFollower();
