@@ -345,7 +345,9 @@ public final class CrashDisk implements WalDisk {
             if (whole < since.size()) {
                 Write torn = since.get(whole);
                 int kept = random.nextInt(torn.bytes.length + 1);
-                content.apply(new Write(torn.offset, Arrays.copyOf(torn.bytes, kept), kept == 0 ? content.size : Math.max(content.size, torn.offset + kept)));
+                if (kept > 0) {
+                    content.apply(new Write(torn.offset, Arrays.copyOf(torn.bytes, kept), Math.max(content.size, torn.offset + kept)));
+                }
             }
         }
 

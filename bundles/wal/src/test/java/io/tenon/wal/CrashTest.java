@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.spi.encryption.DataKey;
 import io.tenon.spi.log.LogAppend;
 import io.tenon.spi.log.LogException;
 import io.tenon.spi.log.LogRecovery;
@@ -17,11 +18,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
-import org.junit.jupiter.api.Test;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A random load of appends, overwrites, states, snapshots, cuts, releases and new sessions, crashed at every single operation of the disk. What
@@ -33,18 +35,22 @@ class CrashTest {
     private static final int STEPS = 60;
     private static final int SURVIVORS = 3;
 
+    /** The keys of a load. */
+    enum Keys { NONE, ONE, CHANGING }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void crashAtAnyOperationLosesNoAcknowledgedRecord(long seed) throws Exception {
+    @CsvSource({"1, NONE", "2, NONE", "3, NONE", "4, NONE", "5, NONE", "6, NONE", "7, NONE", "8, NONE", "9, NONE", "10, NONE", "4, ONE", "2, CHANGING",
+        "3, CHANGING"})
+    void crashAtAnyOperationLosesNoAcknowledgedRecord(long seed, Keys keys) throws Exception {
         CrashDisk whole = new CrashDisk();
-        Load undisturbed = new Load(whole, seed);
+        Load undisturbed = new Load(whole, seed, keys);
         undisturbed.run();
         long operations = whole.operations();
         assertTrue(operations > 100, "operations " + operations);
         for (long operation = 1; operation <= operations; operation++) {
             CrashDisk disk = new CrashDisk();
             disk.plan(CrashDisk.Fault.CRASH, operation);
-            Load load = new Load(disk, seed);
+            Load load = new Load(disk, seed, keys);
             load.runUntilCrash();
             for (int survivor = 0; survivor < SURVIVORS; survivor++) {
                 load.checkAfter(disk.afterCrash(new Random(seed * 31 + operation * 7 + survivor)), "seed " + seed + " operation " + operation + " survivor "
@@ -53,9 +59,9 @@ class CrashTest {
         }
     }
 
-    private static Load runUntilFailure(CrashDisk disk, long seed, long operation) throws Exception {
+    private static Load runUntilFailure(CrashDisk disk, long seed, Keys keys, long operation) throws Exception {
         disk.plan(CrashDisk.Fault.FAIL, operation);
-        Load load = new Load(disk, seed);
+        Load load = new Load(disk, seed, keys);
         try {
             load.run();
         } catch (UncheckedIOException | LogException | ExecutionException expected) {
@@ -65,39 +71,40 @@ class CrashTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {11, 12, 13})
-    void diskFailureLosesNoAcknowledgedRecord(long seed) throws Exception {
+    @CsvSource({"11, NONE", "12, NONE", "13, NONE", "11, CHANGING"})
+    void diskFailureLosesNoAcknowledgedRecord(long seed, Keys keys) throws Exception {
         CrashDisk whole = new CrashDisk();
-        new Load(whole, seed).run();
+        new Load(whole, seed, keys).run();
         for (long operation = 1; operation <= whole.operations(); operation++) {
             CrashDisk disk = new CrashDisk();
-            Load load = runUntilFailure(disk, seed, operation);
+            Load load = runUntilFailure(disk, seed, keys, operation);
             load.checkAfter(disk.afterCrash(new Random(seed + operation)), "seed " + seed + " operation " + operation);
         }
     }
 
     /** Linux forgets that pages are not on the disk once a sync has failed on them, and goes on showing them. */
     @ParameterizedTest
-    @ValueSource(longs = {11, 12, 13})
-    void failedSyncIsNotTakenForDurable(long seed) throws Exception {
+    @CsvSource({"11, NONE", "12, NONE", "13, NONE", "11, CHANGING"})
+    void failedSyncIsNotTakenForDurable(long seed, Keys keys) throws Exception {
         CrashDisk whole = new CrashDisk();
-        new Load(whole, seed).run();
+        new Load(whole, seed, keys).run();
         for (long operation = 1; operation <= whole.operations(); operation++) {
             CrashDisk disk = new CrashDisk();
-            Load load = runUntilFailure(disk, seed, operation);
+            Load load = runUntilFailure(disk, seed, keys, operation);
             disk.processDied();
             load.checkAfter(disk, "seed " + seed + " operation " + operation);
         }
     }
 
-    @Test
-    void shortWritesAnywhereChangeNothing() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"NONE", "ONE"})
+    void shortWritesAnywhereChangeNothing(Keys keys) throws Exception {
         CrashDisk whole = new CrashDisk();
-        new Load(whole, 21).run();
+        new Load(whole, 21, keys).run();
         for (long operation = 1; operation <= whole.operations(); operation++) {
             CrashDisk disk = new CrashDisk();
             disk.plan(CrashDisk.Fault.SHORT_WRITE, operation);
-            Load load = new Load(disk, 21);
+            Load load = new Load(disk, 21, keys);
             load.run();
             load.checkAfter(disk.afterCrash(new Random(operation)), "operation " + operation);
         }
@@ -136,6 +143,7 @@ class CrashTest {
     private static final class Load {
         private final WalHarness walHarness;
         private final CrashDisk disk;
+        private final Keys keys;
         private final Random random;
         /** How many appends of ten are a state alone, which may go without a sync; some loads have hardly anything else. */
         private final int statesOfTen;
@@ -145,10 +153,12 @@ class CrashTest {
         /** Everything before this place in the history was acknowledged. */
         private int acknowledged;
         private long term = 1;
+        private OptionalLong begunAt = OptionalLong.empty();
 
-        Load(CrashDisk disk, long seed) {
+        Load(CrashDisk disk, long seed, Keys keys) {
+            this.keys = keys;
             this.disk = disk;
-            walHarness = new WalHarness(disk, Path.of("/data"), SEGMENT_BYTES);
+            walHarness = new WalHarness(disk, Path.of("/data"), SEGMENT_BYTES).with((keys == Keys.NONE ? LogKey.PLAIN : LogKey.FIRST).keyring());
             random = new Random(seed);
             statesOfTen = random.nextInt(10);
             history.add(new Expected(0, List.of(), HardState.EMPTY, Snapshot.EMPTY));
@@ -178,6 +188,9 @@ class CrashTest {
         }
 
         private void step(LogSession log) throws Exception {
+            if (keys == Keys.CHANGING && random.nextInt(8) == 0) {
+                changeKey(log);
+            }
             switch (random.nextInt(12)) {
                 case 0 -> saveSnapshot(log);
                 case 1 -> {
@@ -199,6 +212,21 @@ class CrashTest {
             }
             if (random.nextInt(3) > 0) {
                 walHarness.loops.stepUntilIdle();
+            }
+        }
+
+        /** Takes one step of a change; the other steps of the load come between them. */
+        private void changeKey(LogSession log) throws LogException {
+            if (begunAt.isEmpty()) {
+                List<DataKey> all = Stream.of(LogKey.values()).flatMap(key -> key.key().stream()).toList();
+                walHarness.location.keys().set(LogKey.values()[random.nextInt(LogKey.values().length)].key(), all);
+            }
+            walHarness.loops.stepUntilIdle();
+            if (begunAt.isPresent() && begunAt.getAsLong() <= now().snapshot().index()) {
+                walHarness.removeBefore(log, begunAt.getAsLong());
+                begunAt = OptionalLong.empty();
+            } else {
+                begunAt = OptionalLong.of(walHarness.beginSegment(log));
             }
         }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.spi.log.InspectedLog;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogException;
@@ -29,18 +30,31 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Opens logs with changed bytes: a torn end is cut off, anything else is refused with its place. */
+@ParameterizedClass
+@EnumSource(names = {"PLAIN", "FIRST"})
 class DamageTest {
     @TempDir
     Path directory;
+    private final Keyring keys;
+
+    DamageTest(LogKey key) {
+        keys = key.keyring();
+    }
+
+    private WalHarness harness(Path data, long segmentBytes) {
+        return new WalHarness(new LocalDisk(), data, segmentBytes).with(keys);
+    }
 
     @Test
     void anEndTornAtAnyByteIsCutOff() throws IOException {
         byte[] whole = Files.readAllBytes(written(1 << 12, 4).segment(0, 0));
         List<Integer> offsets = offsets(whole);
         // A file grows only beyond the size that it was made with.
-        WalHarness walHarness = new WalHarness(new LocalDisk(), directory, 8);
+        WalHarness walHarness = harness(directory, 8);
         int from = offsets.get(offsets.size() - 3);
         for (int torn = from; torn < offsets.getLast(); torn++) {
             byte[] zeros = Arrays.copyOf(Arrays.copyOf(whole, torn), whole.length);
@@ -55,7 +69,7 @@ class DamageTest {
 
     @Test
     void endWithMissingSectorsIsCutOff() throws IOException {
-        WalHarness walHarness = new WalHarness(new LocalDisk(), directory, 1 << 16);
+        WalHarness walHarness = harness(directory, 1 << 16);
         LogSession log = walHarness.create();
         walHarness.write(log, WalHarness.entries(1, 1, 4));
         int synced = offsets(Files.readAllBytes(walHarness.segment(0, 0))).getLast();
@@ -116,10 +130,11 @@ class DamageTest {
         WalHarness walHarness = written(1 << 12, 4);
         byte[] whole = Files.readAllBytes(walHarness.segment(0, 0));
         List<Integer> offsets = offsets(whole);
-        for (int end = offsets.get(3); end < offsets.get(offsets.size() - 2); end++) {
+        int firstEntry = offsets.stream().filter(offset -> isEntry(whole, offset)).findFirst().orElseThrow();
+        for (int end = firstEntry; end < offsets.get(offsets.size() - 2); end++) {
             Files.write(walHarness.segment(0, 0), Arrays.copyOf(Arrays.copyOf(whole, end), end % 2 == 0 ? whole.length : end));
             assertRefused(walHarness::open, "is damaged at byte offset");
-            assertFalse(DamagedLog.read(walHarness.location.walDirectory()).endIsKnown(), "cut at " + end);
+            assertFalse(DamagedLog.read(walHarness.location.walDirectory(), keys).endIsKnown(), "cut at " + end);
         }
     }
 
@@ -138,7 +153,7 @@ class DamageTest {
         WalHarness walHarness = written(1024, 60);
         Files.delete(walHarness.segments().getLast());
         assertRefused(walHarness::open, "it is the last segment, but the log was synced up to segment");
-        assertEquals(60, DamagedLog.read(walHarness.location.walDirectory()).lastKnownIndex());
+        assertEquals(60, DamagedLog.read(walHarness.location.walDirectory(), keys).lastKnownIndex());
     }
 
     @Test
@@ -155,19 +170,19 @@ class DamageTest {
         }
         assertEquals(-1, Arrays.mismatch(torn, Files.readAllBytes(walHarness.segment(0, 0))));
         assertEquals(names, walHarness.disk.names(walHarness.location.walDirectory()));
-        assertTrue(DamagedLog.read(walHarness.location.walDirectory()).endIsKnown());
+        assertTrue(DamagedLog.read(walHarness.location.walDirectory(), keys).endIsKnown());
         walHarness.open().close();
     }
 
     @Test
     void entriesReplacedByASnapshotAreNotRescued() throws IOException {
-        WalHarness walHarness = new WalHarness(new LocalDisk(), directory, 1 << 16);
+        WalHarness walHarness = harness(directory, 1 << 16);
         try (LogSession log = walHarness.createWithTen()) {
             walHarness.write(log, WalHarness.entries(1, 11, 21));
             walHarness.save(log, WalHarness.snapshot(15, 2));
             walHarness.write(log, WalHarness.entries(2, 16, 18));
         }
-        assertEquals(List.of(new DamagedLog.Span(1, 9), new DamagedLog.Span(16, 17)), DamagedLog.read(walHarness.location.walDirectory()).spans());
+        assertEquals(List.of(new DamagedLog.Span(1, 9), new DamagedLog.Span(16, 17)), DamagedLog.read(walHarness.location.walDirectory(), keys).spans());
     }
 
     /** As an earlier version left it, which took the damage for a torn tail. */
@@ -180,7 +195,7 @@ class DamageTest {
         Arrays.fill(damaged, gap, gap + 512, (byte) 0);
         Files.write(segment.resolveSibling(segment.getFileName() + ".broken"), damaged);
         Files.write(segment, Arrays.copyOf(damaged, gap));
-        DamagedLog log = DamagedLog.read(walHarness.location.walDirectory());
+        DamagedLog log = DamagedLog.read(walHarness.location.walDirectory(), keys);
         assertEquals(new LogMark(1, 300), log.last());
         assertEquals(2, log.spans().size());
         assertEquals(Optional.of(WalHarness.entry(1, 300, "value 300")), log.entry(300));
@@ -189,7 +204,7 @@ class DamageTest {
         try (LogSession continued = walHarness.open()) {
             walHarness.write(continued, WalHarness.entry(2, continued.lastIndex() + 1, "later"));
         }
-        assertEquals(List.of(), DamagedLog.read(walHarness.location.walDirectory()).copies());
+        assertEquals(List.of(), DamagedLog.read(walHarness.location.walDirectory(), keys).copies());
     }
 
     private static void checkTorn(WalHarness walHarness, byte[] bytes, int endOffset, boolean nothingLost) throws IOException {
@@ -287,7 +302,7 @@ class DamageTest {
     @Test
     void segmentsOfTwoMembersAreRefused() throws IOException {
         WalHarness walHarness = written(1024, 60);
-        WalHarness other = new WalHarness(new LocalDisk(), directory.resolve("other"), 1024);
+        WalHarness other = harness(directory.resolve("other"), 1024);
         LogSession log = other.store.create(other.location, LogBeginning.empty(new LogIdentity(5, 6)), other.loops);
         walHarness.loops.stepUntilIdle();
         log.close();
@@ -334,7 +349,7 @@ class DamageTest {
 
     /** A closed log of entries, each with a state after it. */
     private WalHarness written(long segmentBytes, int count) throws LogException {
-        WalHarness walHarness = new WalHarness(new LocalDisk(), directory, segmentBytes);
+        WalHarness walHarness = harness(directory, segmentBytes);
         LogSession log = walHarness.create();
         for (int index = 1; index <= count; index++) {
             Entry entry = index == 1 ? WalHarness.entry(1, 1, "") : WalHarness.entry(1, index, "value " + index);
@@ -366,7 +381,7 @@ class DamageTest {
     }
 
     private static boolean isEntry(byte[] file, int offset) {
-        return file[offset + 9] == 2;
+        return file[offset + 9] == 2 || file[offset + 9] == 101;
     }
 
     /** How many records are whole when everything from {@code torn} on is zeros. */

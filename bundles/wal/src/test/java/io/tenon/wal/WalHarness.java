@@ -6,6 +6,11 @@ import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.encryption.Keyring;
+import io.tenon.api.loop.Loop;
+import io.tenon.api.loop.LoopHandle;
+import io.tenon.api.loop.LoopHost;
+import io.tenon.api.loop.LoopRole;
 import io.tenon.spi.log.LogAppend;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogException;
@@ -31,7 +36,10 @@ final class WalHarness {
     final LogLocation location;
     final ManualLoopHost loops = new ManualLoopHost();
     final WalStore store;
+    /** For a session whose calls wait for its loop. */
+    final LoopHost host = new SteppingHost();
     private final List<Long> durable = new ArrayList<>();
+    private boolean stepsOnWake;
 
     WalHarness(WalDisk disk, Path directory, long segmentBytes) {
         this(disk, new LogLocation(directory.resolve("member/wal"), directory.resolve("member/snap"), segmentBytes, true, new LogLocation.Retention(2, 1)));
@@ -43,12 +51,17 @@ final class WalHarness {
         store = new WalStore(disk, DirectExecutor::new);
     }
 
+    /** The same files with other keys. */
+    WalHarness with(Keyring keys) {
+        return new WalHarness(disk, location.with(keys));
+    }
+
     WalSession.Resources resources() {
         return new WalSession.Resources(new DirectExecutor(), loops, new WalCounts());
     }
 
     LogSession create() throws LogException {
-        return store.create(location, LogBeginning.empty(IDENTITY), loops);
+        return store.create(location, LogBeginning.empty(IDENTITY), host);
     }
 
     /** A new log with ten entries, nine of them committed. */
@@ -60,7 +73,7 @@ final class WalHarness {
     }
 
     LogSession open() throws LogException {
-        return store.open(location, loops);
+        return store.open(location, host);
     }
 
     /** Closes a log and opens it again. */
@@ -72,7 +85,7 @@ final class WalHarness {
     /** Continues with the state of a log, or reads it when it hands nothing over. */
     LogSession takeOver(LogSession log) throws LogException {
         Optional<Handover> state = log.handOver();
-        Optional<LogSession> next = state.isPresent() ? store.takeOver(location, state.get(), loops) : Optional.empty();
+        Optional<LogSession> next = state.isPresent() ? store.takeOver(location, state.get(), host) : Optional.empty();
         return next.isPresent() ? next.get() : open();
     }
 
@@ -108,6 +121,24 @@ final class WalHarness {
         }
     }
 
+    long beginSegment(LogSession log) throws LogException {
+        stepsOnWake = true;
+        try {
+            return log.beginSegment();
+        } finally {
+            stepsOnWake = false;
+        }
+    }
+
+    void removeBefore(LogSession log, long index) throws LogException {
+        stepsOnWake = true;
+        try {
+            log.removeBefore(index);
+        } finally {
+            stepsOnWake = false;
+        }
+    }
+
     /** Last indexes of the appends that were called back, in that order. */
     List<Long> durable() {
         return durable;
@@ -136,6 +167,38 @@ final class WalHarness {
 
     static List<Entry> readAll(LogSession log) throws LogException {
         return log.read(log.firstIndex(), log.lastIndex() + 1, ALL_BYTES);
+    }
+
+    /** Steps the loops on the thread of a call that would wait for them, so that every run has the same order of operations. */
+    private final class SteppingHost implements LoopHost {
+        @Override
+        public LoopHandle attach(LoopRole role, String name, Loop loop) {
+            LoopHandle handle = loops.attach(role, name, loop);
+            return new LoopHandle() {
+                @Override
+                public void wake() {
+                    handle.wake();
+                    if (stepsOnWake) {
+                        loops.stepUntilIdle();
+                    }
+                }
+
+                @Override
+                public void close() {
+                    handle.close();
+                }
+            };
+        }
+
+        @Override
+        public long nowNanos() {
+            return loops.nowNanos();
+        }
+
+        @Override
+        public void runBlocking(String name, Runnable work) {
+            loops.runBlocking(name, work);
+        }
     }
 
     /** Runs work where it is given. */
