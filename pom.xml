@@ -135,6 +135,7 @@
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-testkit</artifactId><version>${project.version}</version></dependency>
       <!-- Bundles that other modules build against -->
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-raft</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tenon</groupId><artifactId>tenon-encryption</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-wal</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-storage-mvstore</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tenon</groupId><artifactId>tenon-storage-memory</artifactId><version>${project.version}</version></dependency>

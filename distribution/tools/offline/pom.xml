@@ -37,6 +37,7 @@
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-v2store</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-raft</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-wal</artifactId></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-encryption</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-storage-bolt</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-storage-mvstore</artifactId></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-storage-memory</artifactId></dependency>

@@ -2,6 +2,7 @@ package io.tenon.membership;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.encryption.KeyFlags;
 import io.tenon.membership.rules.PeersChoice;
 import java.net.URI;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ record FoundFrom(String source, List<String> options) {
     /** The options that concern the source. The member decides what is written. */
     private static final List<String> WITH_VALUE = List.of("--at=", "--revision=", "--timeline=", "--from=", KEY_FILE, "--bump-revision=", "--temp-dir=",
             "--discard-timeline=", "--without-choice=");
-    private static final List<String> SWITCHES = List.of("--skip-unreadable", "--copy");
+    private static final List<String> SWITCHES = List.of("--skip-unreadable", "--plain", "--copy");
 
     /**
      * Empty without a source. The source is not looked at: it may be gone long before the flag is removed.
@@ -48,12 +49,17 @@ record FoundFrom(String source, List<String> options) {
         for (String option : options) {
             if (!SWITCHES.contains(option) && WITH_VALUE.stream().noneMatch(name -> option.startsWith(name) && !option.equals(name))) {
                 throw BadFlagException.refused("--" + OPTIONS_FLAG + " has \"" + option + "\", but takes only " + String.join("VALUE, ", WITH_VALUE)
-                        + "VALUE, " + String.join(" and ", SWITCHES));
+                        + "VALUE, " + String.join(", ", SWITCHES));
             }
         }
         String backupKey = config.flags().getOrDefault("tenon-backup-key-file", "");
         if (!backupKey.isEmpty() && options.stream().noneMatch(option -> option.startsWith(KEY_FILE))) {
             options.add(KEY_FILE + backupKey);
+        }
+        String memberKey = KeyFlags.source(config);
+        if (!memberKey.isEmpty()) {
+            // An encrypted directory has its engine from the beginning.
+            options.addAll(List.of("--encryption-key-file=" + memberKey, "--engine=" + config.storage().engine()));
         }
         String backup = config.flags().getOrDefault("tenon-backup-url", "");
         if (!backup.isEmpty()) {

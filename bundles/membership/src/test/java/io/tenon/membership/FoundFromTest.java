@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.BundleFlags;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +47,19 @@ class FoundFromTest {
         NodeConfig config = config("tenon-found-options", "--at=2026-12-25 14:02, --skip-unreadable");
         List<String> words = FoundFrom.of(config).orElseThrow().arguments(config, Path.of("new"));
         assertEquals(List.of("--at=2026-12-25 14:02", "--skip-unreadable", "--", "-saved, 1.db"), words.subList(words.size() - 4, words.size()));
+    }
+
+    @Test
+    void encryptedMemberIsRecoveredWithItsKeyAndEngine() {
+        List<BundleFlags> before = List.copyOf(DeclaredFlags.bundles());
+        DeclaredFlags.replace(Stream.concat(before.stream(), Stream.of(BundleFlags.parse("cipher", "encrypts-with = test-key\n[test-key]\nhelp = a key\n"))).toList());
+        try {
+            NodeConfig config = config("test-key", "/keys/first");
+            List<String> words = FoundFrom.of(config).orElseThrow().arguments(config, Path.of("new"));
+            assertTrue(words.containsAll(List.of("--encryption-key-file=/keys/first", "--engine=mvstore")), words.toString());
+        } finally {
+            DeclaredFlags.replace(before);
+        }
     }
 
     @Test

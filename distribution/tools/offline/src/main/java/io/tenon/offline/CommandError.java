@@ -1,5 +1,7 @@
 package io.tenon.offline;
 
+import io.tenon.api.encryption.MissingKeyException;
+import io.tenon.offline.store.GivenKeys;
 import io.tenon.spi.command.CommandException;
 import io.tenon.wal.disk.FileInUseException;
 import java.io.UncheckedIOException;
@@ -28,6 +30,10 @@ record CommandError(String text, int exitCode, boolean isOfArguments) {
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
             if (cause instanceof CommandException commandException) {
                 return new CommandError(commandException.getMessage(), commandException.exitCode(), false);
+            }
+            if (cause instanceof MissingKeyException missing) {
+                return new CommandError("the data is encrypted with the key " + missing.keyId() + "; name it with " + GivenKeys.OPTION
+                        + ". If member/tenon/KEYS is lost, start the member with that key before you change its directory", ERROR, false);
             }
             if (cause instanceof FileInUseException running) {
                 return new CommandError(running.getMessage() + "; stop it first", ERROR, false);

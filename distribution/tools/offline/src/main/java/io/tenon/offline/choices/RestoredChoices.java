@@ -6,6 +6,7 @@ import io.tenon.api.backup.SavedChoices;
 import io.tenon.api.backup.SavedChoices.Choice;
 import io.tenon.api.backup.SavedChoices.Rule;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.offline.store.GivenKeys;
 import io.tenon.offline.store.PrivateFiles;
 import io.tenon.spi.command.BackupReader;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 /** The cluster's choices that a recovery gives to its members, and the report on them. {@link ChoiceOptions} makes it. One thread. */
 public final class RestoredChoices {
     private static final String BACKUP_URL = "setting/tenon-backup-url";
+    private static final String KEY_FILE = "setting/" + GivenKeys.FLAG;
     private static final String JARS = "tenon/rollout/jars";
     private static final Pattern DIGEST = Pattern.compile(".* sha256:([0-9a-f]{64})");
 
@@ -119,6 +121,17 @@ public final class RestoredChoices {
                 .orElse(lacksJar(choice) ? "restored; the members WAIT until \"rollout deploy FILE\" gives one of them this jar" : "restored");
     }
 
+    /** The source of the key that a member will adopt; empty if no choice encrypts it. */
+    public Optional<String> keySourceOf(String name) {
+        return valueFor(name, given().stream().filter(choice -> choice.subject().equals(KEY_FILE) && choice.rule() != Rule.SET_ASIDE))
+                .filter(value -> !value.isEmpty());
+    }
+
+    /** An exception follows the choice for all members. */
+    private static Optional<String> valueFor(String name, Stream<Choice> choices) {
+        return choices.filter(choice -> choice.member().isEmpty() || choice.member().equals(name)).reduce((_, own) -> own).map(Choice::value);
+    }
+
     /** The document for a snapshot or a member; empty if no choice is left. */
     public Optional<ByteString> document() {
         return Optional.of(saved.with(given())).filter(restored -> !restored.choices().isEmpty()).map(SavedChoices::encode);
@@ -139,9 +152,7 @@ public final class RestoredChoices {
         }
         DurableFiles.sync(jars);
         ChoiceFiles.write(ChoiceFiles.restored(member), document());
-        // An exception follows the choice for all members.
-        Optional<String> url = backupChoices().filter(choice -> choice.member().isEmpty() || choice.member().equals(name)).reduce((_, own) -> own)
-                .map(Choice::value);
+        Optional<String> url = valueFor(name, backupChoices());
         Optional<String> origin = url.flatMap(chosen -> isCopy ? Optional.of(OriginalTarget.textOfCopy(chosen))
                 : targets.stream().filter(target -> target.url().equals(chosen)).map(OriginalTarget::text).findFirst());
         if (origin.isPresent()) {

@@ -8,16 +8,20 @@ import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.consensus.Snapshot;
+import io.tenon.api.encryption.KeyRecord;
 import io.tenon.api.v2.OmittedV2Keys;
 import io.tenon.cluster.SnapshotMessage;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.store.Engines;
+import io.tenon.offline.store.GivenKeys;
+import io.tenon.offline.store.KeyOptions;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
 import io.tenon.offline.store.OfflineLog;
 import io.tenon.offline.store.OfflineStore;
 import io.tenon.offline.store.RowChanges;
 import io.tenon.offline.store.StoredVersion;
+import io.tenon.runtime.member.encryption.EncryptedStore;
 import io.tenon.runtime.member.proposal.RequestCodec;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.spi.command.CommandException;
@@ -33,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -58,11 +63,24 @@ public final class ConvertCommand implements Callable<Integer> {
             + "(default: ${DEFAULT-VALUE}, etcd's own database file). On any other, only Tenon starts.")
     private String engine;
 
+    @Mixin
+    private KeyOptions keyOptions;
+
     @Override
     public Integer call() throws IOException {
         Compat version = StoredVersion.parse("--to", target);
-        MemberFolder folder = new MemberFolder(directory, walDirectory);
-        StorageEngine keeper = Engines.of(engine, folder);
+        MemberFolder found = new MemberFolder(directory, walDirectory);
+        StorageEngine keeper = Engines.of(engine, found);
+        if (keeper.keepsEtcdDatabase() && KeyRecord.read(found.engines()).describe().isPresent()) {
+            throw new CommandException(directory + " is encrypted, and " + EncryptedStore.refusal(keeper) + ". Turn encryption off first (docs/encryption.md), "
+                    + "or restore the plain result of: tenon util snapshot save FILE --data-dir " + directory + " " + GivenKeys.OPTION + " KEY");
+        }
+        GivenKeys keys = keyOptions.read();
+        MemberFolder folder = keys.forChange(found);
+        if (!keys.isEmpty() && !folder.keys().isEncrypted()) {
+            throw new CommandException(directory + " has no file member/tenon/" + KeyRecord.FILE + ", and a conversion does not encrypt a directory. Convert "
+                    + "it without a key, and start the member with --" + GivenKeys.FLAG);
+        }
         Compat cluster = convert(new Conversion(folder, version), keeper);
         PrintWriter out = command.commandLine().getOut();
         out.println(directory + ": " + "is for " + (keeper.keepsEtcdDatabase() ? "etcd " + target + " and " : "") + "Tenon now (cluster version "

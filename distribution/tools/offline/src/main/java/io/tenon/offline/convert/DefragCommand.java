@@ -22,7 +22,7 @@ public final class DefragCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        MemberFolder folder = directory.folder();
+        MemberFolder folder = directory.forChange();
         ProgressLine progress = ProgressLine.onTerminal();
         progress.begin("rewriting the store");
         try (MemberStore store = MemberStore.openForChange(folder)) {

@@ -33,7 +33,7 @@ public final class MigrateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Compat version = StoredVersion.parse("--target-version", target);
-        try (MemberStore store = MemberStore.openForChange(directory.folder())) {
+        try (MemberStore store = MemberStore.openForChange(directory.forChange())) {
             RowChanges changes = new RowChanges();
             try (EngineView view = store.session().view()) {
                 if (StoredVersion.ofStorage(view) == version) {

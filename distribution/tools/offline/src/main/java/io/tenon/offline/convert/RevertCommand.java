@@ -30,7 +30,7 @@ public final class RevertCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        MemberFolder folder = directory.folder();
+        MemberFolder folder = directory.forChange();
         Manifest previous = MemberStore.manifest(folder).flatMap(Manifest::previous)
                 .orElseThrow(() -> new CommandException(folder.root() + " keeps no previous store, because no engine is on trial")).store();
         // The new MANIFEST and the files that an engine creates would belong to this user, and the member could not use them.
@@ -38,7 +38,7 @@ public final class RevertCommand implements Callable<Integer> {
         if (!owner.equals(currentUser())) {
             throw new CommandException("run this command as the user " + owner.getName() + ", who owns the member's files");
         }
-        var files = new LocalEngineDirectory(new DataDirectory(folder.root(), folder.wal(), folder.snap(), folder.engines()));
+        var files = new LocalEngineDirectory(new DataDirectory(folder.root(), folder.wal(), folder.snap(), folder.engines()), folder.keys().keyring());
         ProgressLine progress = ProgressLine.onTerminal();
         progress.begin("checking the previous store");
         try (OfflineLog log = OfflineLog.open(folder.log())) {

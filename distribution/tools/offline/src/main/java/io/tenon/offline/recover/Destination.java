@@ -8,9 +8,12 @@ import io.tenon.offline.choices.RestoredChoices;
 import io.tenon.offline.snapshot.Restoration;
 import io.tenon.offline.snapshot.RestoreTarget;
 import io.tenon.offline.snapshot.SnapshotWriter;
+import io.tenon.offline.store.Engines;
 import io.tenon.offline.store.MemberFolder;
+import io.tenon.offline.store.MemberKeys;
 import io.tenon.offline.store.PrivateFiles;
 import io.tenon.spi.command.CommandException;
+import io.tenon.spi.storage.StorageEngine;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,6 +60,10 @@ final class Destination implements Closeable {
     @Option(names = "--wal-dir", paramLabel = "DIR", description = "Directory for the new write-ahead log (default: inside --data-dir).")
     private Optional<Path> walDirectory = Optional.empty();
 
+    @Option(names = "--engine", paramLabel = "ENGINE", description = "Storage engine to fill now. Without it, the first start decides, and an encrypted "
+            + "directory gets mvstore.")
+    private Optional<String> engine = Optional.empty();
+
     @Option(names = "--if-empty", description = "Do nothing, and succeed, if --data-dir has a member. For init containers.")
     private boolean onlyIfEmpty;
 
@@ -72,8 +79,11 @@ final class Destination implements Closeable {
     record Plan(SortedMap<String, List<String>> members, SortedMap<String, Path> directories, Optional<Path> snapshot, List<String> leftOut) {
     }
 
-    /** @param fingerprint goes into the ids, so that members which were recovered with different options refuse one another */
-    record Choices(RestoredChoices restored, String fingerprint) {
+    /**
+     * @param fingerprint goes into the ids, so that members which were recovered with different options refuse one another
+     * @param keys        of the new directories, by the name of their member
+     */
+    record Choices(RestoredChoices restored, String fingerprint, Map<String, MemberKeys> keys) {
     }
 
     /** Refuses options that do not fit together, and places within a source. */
@@ -86,6 +96,9 @@ final class Destination implements Closeable {
         }
         if (initialCluster.isPresent() && (isAlone || output.isPresent())) {
             throw CommandException.badArguments("--initial-cluster fits neither --alone nor --output");
+        }
+        if (engine.isPresent() && output.isPresent()) {
+            throw CommandException.badArguments("--engine does not fit --output");
         }
         for (Path place : Stream.of(dataDirectory, dataDirectories, output, walDirectory).flatMap(Optional::stream).toList()) {
             requireOutside(place, survey);
@@ -214,17 +227,18 @@ final class Destination implements Closeable {
             return Optional.empty();
         }
         Optional<String> clusterId = Optional.empty();
+        Optional<StorageEngine> filled = engine.isPresent() ? Optional.of(Engines.of(engine.get())) : Optional.empty();
         for (Map.Entry<String, Path> member : plan.directories.entrySet()) {
             workspace.step("writing " + member.getValue());
             RestoreTarget target = dataDirectory.isPresent() ? claimed.getFirst() : claim(member.getValue());
-            Restoration restoration = new Restoration(target.unfinished(), Map.of("name", member.getKey(), "initial-cluster", text(plan.members),
-                    "initial-advertise-peer-urls", String.join(",", plan.members.get(member.getKey())), "initial-cluster-token", token + state.digest() + choices.fingerprint),
-                    workspace.progress());
+            Restoration restoration = new Restoration(target.unfinished().with(choices.keys.get(member.getKey())), Map.of("name", member.getKey(),
+                    "initial-cluster", text(plan.members), "initial-advertise-peer-urls", String.join(",", plan.members.get(member.getKey())),
+                    "initial-cluster-token", token + state.digest() + choices.fingerprint), workspace.progress());
             restoration.restoreChoices(choices.restored);
             restoration.build(target.unfinished(), new Restoration.Content("the chosen state", database -> {
                 Files.copy(state.database(), database);
                 DurableFiles.sync(database);
-            }, Restoration.Entries.NONE), 0, Optional.empty());
+            }, Restoration.Entries.NONE), 0, filled);
             clusterId = Optional.of(MemberIds.hex(restoration.identity().clusterId()));
         }
         putInPlace();

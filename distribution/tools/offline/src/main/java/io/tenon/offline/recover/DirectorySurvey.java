@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -68,11 +69,11 @@ final class DirectorySurvey {
     private Source read(Member member, List<Source> others) {
         workspace.step("reading " + member.name);
         try {
-            MemberFolder folder = new MemberFolder(workspace.directoryOf(member.folder), member.log);
+            MemberFolder folder = workspace.directoryOf(member.folder, member.log);
             Instant time = lastChange(member);
             Optional<LogIdentity> identity = identityOf(folder);
             List<Path> helping = others.stream().filter(other -> other.state().isPresent() && identity.filter(ids -> isOfCluster(other, ids)).isPresent())
-                    .map(other -> other.usable().file().toAbsolutePath()).sorted().toList();
+                    .map(other -> other.usable().file().toAbsolutePath()).sorted(Comparator.comparing(Path::toString)).toList();
             Path file = workspace.newFile(member.name);
             RescuedMember rescued = RescuedMember.write(folder, helping, file, workspace.progress());
             OptionalLong clusterId = identity.map(ids -> OptionalLong.of(ids.clusterId())).orElse(OptionalLong.empty());
@@ -109,7 +110,7 @@ final class DirectorySurvey {
 
     private static Optional<LogIdentity> identityOf(MemberFolder folder) throws IOException {
         Optional<LogIdentity> ofStore = LogFingerprint.read(folder.engines()).map(LogFingerprint::identity);
-        return ofStore.isPresent() ? ofStore : DamagedLog.read(folder.wal()).identity();
+        return ofStore.isPresent() ? ofStore : DamagedLog.identify(folder.wal());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.tenon.offline.recover;
 
 import io.tenon.api.config.BadFlagException;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.commands.Times;
 import io.tenon.offline.choices.ChoiceOptions;
 import io.tenon.offline.choices.KeptChoicesCommand;
@@ -9,6 +10,9 @@ import io.tenon.offline.choices.SourceChoices;
 import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.recover.Decision.Chosen;
 import io.tenon.offline.recover.Destination.Plan;
+import io.tenon.offline.store.GivenKeys;
+import io.tenon.offline.store.KeyOptions;
+import io.tenon.offline.store.MemberKeys;
 import io.tenon.spi.command.BackupReader.Limit;
 import io.tenon.spi.command.CommandCall;
 import io.tenon.spi.command.CommandException;
@@ -52,6 +56,9 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Mixin(name = ChoiceOptions.MIXIN)
     private ChoiceOptions choiceOptions;
+
+    @Mixin
+    private KeyOptions.ForNewMember keyOptions;
 
     @Option(names = "--dry-run", description = "Only look, even with --data-dir, --data-dirs or --output.")
     private boolean onlyLooks;
@@ -141,10 +148,12 @@ public final class RecoverCommand implements Callable<Integer> {
         if (temp.isPresent()) {
             Destination.requireOutside(temp.get(), survey);
         }
+        // The choices in an encrypted backup may ask for encrypted members, and are known only after its state was written.
+        GivenKeys keys = keyFile.isPresent() ? keyOptions.read().withSealedTemporaryFiles() : keyOptions.read();
         boolean writes = destination.isGiven() && !onlyLooks;
         try (Destination target = destination) {
             Path beside = writes ? target.claim() : Path.of(System.getProperty("java.io.tmpdir"));
-            try (Workspace workspace = new Workspace(temp.orElse(beside), command.commandLine().getErr())) {
+            try (Workspace workspace = new Workspace(temp.orElse(beside), keys, command.commandLine().getErr())) {
                 List<Source> sources = survey.read(workspace);
                 Chosen chosen = choose(sources, workspace, report);
                 laterTimelines.requireNone(chosen.source(), bundles);
@@ -155,9 +164,13 @@ public final class RecoverCommand implements Callable<Integer> {
                 RestoredChoices choices = selectChoices(origins(survey, chosen), plan, sources);
                 report.choices(choices);
                 if (writes) {
+                    Map<String, MemberKeys> memberKeys = keysOf(plan, chosen.source(), choices, keys);
+                    memberKeys.values().forEach(workspace::protectFor);
                     Optional<String> clusterId = target.write(plan, raise(chosen, raised, workspace), new Destination.Choices(choices,
-                            choiceOptions.fingerprint()), workspace);
+                            choiceOptions.fingerprint(), memberKeys), workspace);
                     workspace.progress().end();
+                    report.keys(memberKeys);
+                    plan.snapshot().filter(_ -> !keys.isEmpty() || keyFile.isPresent()).ifPresent(report::plainSnapshot);
                     report.written(plan, clusterId);
                     survey.memberFolders().forEach(member -> KeptChoicesCommand.warnIfLeftBehind(member, command.commandLine().getErr()));
                 } else {
@@ -167,6 +180,17 @@ public final class RecoverCommand implements Callable<Integer> {
         } catch (BadFlagException unfit) {
             throw CommandException.badArguments("the members of the new cluster are unusable: " + unfit.getMessage());
         }
+    }
+
+    private static Map<String, MemberKeys> keysOf(Plan plan, Source source, RestoredChoices choices, GivenKeys given) throws IOException {
+        Map<String, MemberKeys> keys = new LinkedHashMap<>();
+        for (String name : plan.directories().keySet()) {
+            keys.put(name, given.forNewMember(choices.keySourceOf(name)));
+            if (source.kind() == Source.Kind.SNAPSHOT && EncryptableFile.keyIdOf(Path.of(source.name())).isPresent()) {
+                given.requireProtection(keys.get(name));
+            }
+        }
+        return keys;
     }
 
     /**

@@ -6,6 +6,8 @@ import io.tenon.offline.choices.RestoredChoices;
 import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.recover.Decision.Chosen;
 import io.tenon.offline.recover.Destination.Plan;
+import io.tenon.offline.snapshot.SnapshotWriter;
+import io.tenon.offline.store.MemberKeys;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -106,6 +108,22 @@ final class Report {
     void choices(RestoredChoices choices) {
         json.put("choices", choices.lines().stream().map(String::strip).toList());
         choices.lines().forEach(text -> line(text.startsWith(" ") ? "" : "choices", text));
+    }
+
+    /** @param keys of the new directories, by the name of their member */
+    void keys(Map<String, MemberKeys> keys) {
+        Map<String, String> ids = new LinkedHashMap<>();
+        keys.forEach((name, own) -> own.describeNew().ifPresent(text -> {
+            ids.put(name, own.recorded().current().id());
+            line("encrypted", name + " " + text);
+        }));
+        if (!ids.isEmpty()) {
+            json.put("keyIds", ids);
+        }
+    }
+
+    void plainSnapshot(Path file) {
+        line("note", SnapshotWriter.plainNote(file));
     }
 
     void onlyLooked() {

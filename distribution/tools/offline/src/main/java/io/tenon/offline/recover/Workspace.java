@@ -2,6 +2,10 @@ package io.tenon.offline.recover;
 
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.command.ProgressLine;
+import io.tenon.offline.sealed.SealedFileSystem;
+import io.tenon.offline.store.GivenKeys;
+import io.tenon.offline.store.MemberFolder;
+import io.tenon.offline.store.MemberKeys;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -12,6 +16,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** The temporary files of a recovery, and its progress. Closing it removes the files. One thread. */
 final class Workspace implements Closeable {
@@ -20,11 +25,20 @@ final class Workspace implements Closeable {
     private final PrintWriter log;
     /** The source that each temporary path stands for. */
     private final Map<Path, String> names = new LinkedHashMap<>();
+    private final GivenKeys given;
+    private Optional<SealedFileSystem> sealed;
 
     /** @param log gets a line for each step if there is no terminal */
-    Workspace(Path parent, PrintWriter log) throws IOException {
+    Workspace(Path parent, GivenKeys given, PrintWriter log) throws IOException {
         folder = Files.createTempDirectory(parent.toAbsolutePath(), "tenon-recover");
         this.log = log;
+        this.given = given;
+        sealed = given.temporaryFiles();
+    }
+
+    /** Encrypts the files from now on, if a new member with these keys is encrypted. */
+    void protectFor(MemberKeys member) {
+        sealed = sealed.or(member::temporaryFiles);
     }
 
     ProgressLine progress() {
@@ -40,16 +54,16 @@ final class Workspace implements Closeable {
 
     /** The path for a state of this source. */
     Path newFile(String source) {
-        Path file = folder.resolve(names.size() + ".db");
+        Path file = sealed.map(files -> files.view(folder)).orElse(folder).resolve(names.size() + ".db");
         names.put(file, source);
         return file;
     }
 
-    /** A data directory whose folder {@code member} is a link to this one, which may have any name. */
-    Path directoryOf(Path member) throws IOException {
+    /** A data directory with its keys, whose folder {@code member} is a link to this one, which may have any name. */
+    MemberFolder directoryOf(Path member, Optional<Path> log) throws IOException {
         Path root = Files.createDirectory(folder.resolve(names.size() + ".etcd"));
         names.put(Files.createSymbolicLink(root.resolve("member"), member.toAbsolutePath()), member.toString());
-        return root;
+        return given.forRescue(new MemberFolder(root, log));
     }
 
     /** Removes the states of the sources, except this one. */

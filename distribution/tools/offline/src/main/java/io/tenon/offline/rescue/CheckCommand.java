@@ -9,6 +9,7 @@ import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
 import io.tenon.offline.store.OfflineLog;
 import io.tenon.runtime.member.proposal.RequestCodec;
+import io.tenon.runtime.member.storage.RowCursor;
 import io.tenon.spi.command.CommandException;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
@@ -21,8 +22,29 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-@Command(name = "check", description = "Checks a stopped member.", subcommands = CheckCommand.V2Store.class)
+@Command(name = "check", description = "Checks a stopped member.", subcommands = {CheckCommand.Store.class, CheckCommand.V2Store.class})
 public final class CheckCommand extends CommandGroup {
+
+    @Command(name = "store", description = "Fails if a row of the store, or an entry of the log that a start reads, is damaged.")
+    static final class Store implements Callable<Integer> {
+        @Spec
+        private CommandSpec command;
+
+        @Mixin
+        private MemberFolder.DirectoryOptions directory;
+
+        @Override
+        public Integer call() throws IOException {
+            MemberStore.read(directory.forReading(), store -> {
+                try (EngineView view = store.session().view()) {
+                    RowCursor.checkAll(view);
+                }
+                return store.lastEntry();
+            });
+            command.commandLine().getOut().println("No damage found in the store and the log.");
+            return 0;
+        }
+    }
 
     @Command(name = "v2store", description = "Fails if there are keys of the v2 API, with which etcd 3.6 and later do not start.")
     static final class V2Store implements Callable<Integer> {
@@ -37,7 +59,7 @@ public final class CheckCommand extends CommandGroup {
 
         @Override
         public Integer call() throws IOException {
-            MemberFolder folder = directory.folder();
+            MemberFolder folder = directory.forReading();
             boolean found = MemberStore.manifest(folder).isPresent() ? isInRows(folder) : isInLog(folder);
             if (found) {
                 throw new CommandException("detected custom content in v2store");

@@ -6,6 +6,7 @@ import io.tenon.bolt.DamagedBoltFile;
 import io.tenon.bolt.Meta;
 import io.tenon.offline.store.Engines;
 import io.tenon.offline.store.RowChanges;
+import io.tenon.runtime.member.encryption.EncryptedRows;
 import io.tenon.runtime.member.storage.SplitCommit;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
@@ -167,8 +168,13 @@ sealed interface DamagedStore {
         }
     }
 
-    /** A store of another engine, read through the engine, which checks every page. Behind a damaged place it goes on at the next row that can be read. */
-    record Engine(String name, EngineSession session) implements DamagedStore {
+    /**
+     * A store of another engine, read through the engine, which checks every page. Behind a damaged place it goes on at the next row that can be read.
+     *
+     * @param session    the engine's own
+     * @param encryption opens each row by itself, so that a damaged one costs no other
+     */
+    record Engine(String name, EngineSession session, Optional<EncryptedRows> encryption) implements DamagedStore {
         /** Limits the time for a long damaged place. In one with fewer revisions, each is tried. */
         private static final int MOST_PROBES = 10_000;
 
@@ -177,19 +183,19 @@ sealed interface DamagedStore {
             try (EngineView view = session.view()) {
                 for (Bucket bucket : Bucket.values()) {
                     if (bucket != Bucket.TENON) {
-                        read(view, bucket, findings);
+                        read(view, bucket, findings, encryption);
                     }
                 }
             }
             findings.applied(session.applied().index());
         }
 
-        static void read(EngineView view, Bucket bucket, StoreFindings findings) throws IOException {
+        static void read(EngineView view, Bucket bucket, StoreFindings findings, Optional<EncryptedRows> encryption) throws IOException {
             byte[][] next = {new byte[0]};
             boolean whole = false;
             while (!whole) {
+                Rows rows = new Rows(bucket, findings, encryption, next);
                 try {
-                    Rows rows = new Rows(bucket, findings, next);
                     if (next[0].length == 0) {
                         view.scanVerified(bucket, rows::row);
                     } else {
@@ -199,7 +205,7 @@ sealed interface DamagedStore {
                 } catch (EngineCorruptException damage) {
                     byte[] from = next[0];
                     Optional<byte[]> readable = firstReadable(view, bucket, from);
-                    findings.lost(Optional.of(bucket.bucketName()), from, readable, reasonOf(damage));
+                    rows.lost(from, readable, damage);
                     next[0] = readable.orElse(from);
                     whole = readable.isEmpty();
                 } catch (UncheckedIOException failed) {
@@ -209,15 +215,38 @@ sealed interface DamagedStore {
         }
 
         /** Passes rows on, and remembers the key behind the last one. */
-        private record Rows(Bucket bucket, StoreFindings findings, byte[][] next) {
+        private record Rows(Bucket bucket, StoreFindings findings, Optional<EncryptedRows> encryption, byte[][] next) {
             boolean row(byte[] key, byte[] value) {
+                byte[] behind = Arrays.copyOf(key, key.length + 1);
                 try {
-                    findings.row(bucket, key, value);
+                    Optional<EncryptedRows.Row> plain = open(key, value, behind);
+                    if (plain.isPresent()) {
+                        findings.row(bucket, plain.get().key(), plain.get().value());
+                    }
                 } catch (IOException failed) {
                     throw new UncheckedIOException(failed);
                 }
-                next[0] = Arrays.copyOf(key, key.length + 1);
+                next[0] = behind;
                 return true;
+            }
+
+            private Optional<EncryptedRows.Row> open(byte[] key, byte[] value, byte[] behind) {
+                try {
+                    return encryption.isEmpty() ? Optional.of(new EncryptedRows.Row(key, value))
+                            : encryption.filter(_ -> !EncryptedRows.isHeader(bucket, key)).map(rows -> rows.open(bucket, key, value));
+                } catch (EngineCorruptException changed) {
+                    lost(key, Optional.of(behind), changed);
+                    return Optional.empty();
+                }
+            }
+
+            void lost(byte[] from, Optional<byte[]> to, EngineCorruptException damage) {
+                if (encryption.isPresent() && EncryptedRows.hasNames(bucket)) {
+                    // The bounds are hashes.
+                    findings.lostUnnamed(bucket, reasonOf(damage));
+                } else {
+                    findings.lost(Optional.of(bucket.bucketName()), from, to, reasonOf(damage));
+                }
             }
         }
 

@@ -4,6 +4,7 @@ import static io.tenon.offline.rescue.EngineFolders.engineOf;
 
 import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.api.consensus.EntryType;
+import io.tenon.api.encryption.MissingKeyException;
 import io.tenon.bolt.DamagedBoltFile;
 import io.tenon.bolt.Meta;
 import io.tenon.offline.command.ProgressLine;
@@ -49,6 +50,8 @@ final class DamagedStores implements Closeable {
     private final List<String> refusedSnapshots = new ArrayList<>();
     /** What is missing whichever store is chosen. */
     private final List<String> missing = new ArrayList<>();
+    /** Why the first snapshot whose key is missing was not read. It may have what the other files lack. */
+    private Optional<String> lockedSnapshot = Optional.empty();
     private DamagedLog log;
     /** The last entry that the member is known to have had, by any of its files. */
     private long lastKnownIndex;
@@ -150,8 +153,9 @@ final class DamagedStores implements Closeable {
      * Reads the member's own stores, and the snapshots that are undamaged and do not contradict them.
      *
      * @param snapshots files, and folders of which the newest such snapshot is read
+     * @param keyFile   has the key of encrypted snapshots
      */
-    void readAll(List<Path> snapshots, ProgressLine progress) throws IOException {
+    void readAll(List<Path> snapshots, Optional<Path> keyFile, ProgressLine progress) throws IOException {
         List<Path> generations = engines.list();
         for (Path generation : generations) {
             if (!engineOf(generation).equals("bolt")) {
@@ -180,13 +184,16 @@ final class DamagedStores implements Closeable {
         }
         for (Path place : files) {
             for (Path file : SnapshotSources.in(place)) {
-                if (readSnapshot(file, progress)) {
+                if (readSnapshot(file, keyFile, progress)) {
                     break;
                 }
             }
         }
         if (choices().noneMatch(Choice::isComplete)) {
             engines.requireCurrentStoreRead();
+            if (lockedSnapshot.isPresent()) {
+                throw new CommandException(lockedSnapshot.get() + ", or move the file away to do without it");
+            }
         }
     }
 
@@ -266,11 +273,12 @@ final class DamagedStores implements Closeable {
     }
 
     /** False if the file cannot be used. */
-    private boolean readSnapshot(Path file, ProgressLine progress) {
+    private boolean readSnapshot(Path file, Optional<Path> keyFile, ProgressLine progress) {
         try {
-            SnapshotFile snapshot = SnapshotFile.of(file);
+            SnapshotFile snapshot = SnapshotFile.of(file, keyFile);
             snapshot.check(progress);
-            DamagedBoltFile database = DamagedBoltFile.open(file);
+            Path pages = snapshot.content().isEncrypted() ? temporaryCopy(snapshot, progress) : file;
+            DamagedBoltFile database = DamagedBoltFile.open(pages);
             open.add(database);
             Meta state = database.states().stream().findFirst().orElseThrow(() -> new IOException("it is not a database of etcd"));
             DamagedStore store = new DamagedStore.Database(file.toString(), database, state, DamagedBoltFile.PageTest.NONE, List.of());
@@ -279,7 +287,7 @@ final class DamagedStores implements Closeable {
                 throw new IOException("it is damaged: " + String.join("; ", findings.losses()));
             }
             Optional<Found> own = found.stream().max(Comparator.comparingLong(each -> each.findings.lastRevision()));
-            if (own.isPresent() && SnapshotSources.relation(file, own.get().store) == SnapshotSources.Relation.CONFLICTS) {
+            if (own.isPresent() && SnapshotSources.relation(pages, own.get().store) == SnapshotSources.Relation.CONFLICTS) {
                 throw new IOException("it is from another cluster, or from before a restore");
             }
             // Without its hash, a changed byte of a value would go unnoticed.
@@ -291,13 +299,22 @@ final class DamagedStores implements Closeable {
                         + "name that one with --snapshot");
                 place = OptionalLong.of(0);
             }
-            found.add(new Found(store, findings, place, Optional.of(file)));
+            found.add(new Found(store, findings, place, Optional.of(pages)));
             return true;
         } catch (IOException damaged) {
             String reason = String.valueOf(damaged.getMessage());
+            if (damaged.getCause() instanceof MissingKeyException && lockedSnapshot.isEmpty()) {
+                lockedSnapshot = Optional.of(reason);
+            }
             refusedSnapshots.add(file + ": " + (reason.startsWith("expected sha256") ? "its hash does not match" : reason));
             return false;
         }
+    }
+
+    private Path temporaryCopy(SnapshotFile snapshot, ProgressLine progress) throws IOException {
+        Path copy = folder.keys().temporary(Files.createTempDirectory(scratch, "snapshot")).resolve("db");
+        snapshot.copyDatabase(copy, progress, SnapshotFile.HashCheck.SKIPPED);
+        return copy;
     }
 
     /** The log whose entries follow the stores. */
@@ -425,8 +442,7 @@ final class DamagedStores implements Closeable {
         Optional<EngineSession> opened = engines.open(generation, scratch.resolve(generation.getFileName()));
         opened.ifPresent(session -> open.add(session::close));
         // A snapshot from the leader has no place in the log before it is complete.
-        return opened.stream().filter(session -> session.applied().index() != 0)
-                .<DamagedStore>map(session -> new DamagedStore.Engine(nameOf(generation), session)).toList();
+        return opened.filter(session -> session.applied().index() != 0).flatMap(session -> engines.withKey(generation, session)).stream().toList();
     }
 
     /** Databases of etcd: that in use, snapshots from a leader, the one from before a change to Tenon. */

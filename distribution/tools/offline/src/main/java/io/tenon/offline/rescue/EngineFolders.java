@@ -3,9 +3,13 @@ package io.tenon.offline.rescue;
 import io.tenon.offline.store.Engines;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.StoreCopy;
+import io.tenon.runtime.member.encryption.EncryptedRows;
+import io.tenon.runtime.member.encryption.EncryptedStore;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.runtime.member.storage.RowCursor;
 import io.tenon.spi.command.CommandException;
+import io.tenon.spi.encryption.DataKey;
+import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
@@ -15,6 +19,7 @@ import io.tenon.storage.bolt.BoltEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,9 +29,11 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The folders of the engines in a damaged data directory. It tells a damaged store from one whose engine is missing or fails. One thread. */
+/** The folders of the engines in a damaged data directory. It tells a damaged store from one whose engine or key is missing, or whose engine fails. One thread. */
 final class EngineFolders {
     private static final Pattern GENERATION = Pattern.compile("[0-9]{1,18}-[\\w-]+");
+    /** Of each bucket, when the key of a store is searched. */
+    private static final int MAX_TRIED_ROWS = 100;
 
     private final MemberFolder member;
     private final Consumer<String> damage;
@@ -109,6 +116,45 @@ final class EngineFolders {
         }
     }
 
+    /** The store of an open session; empty if it needs a key that was not given. */
+    Optional<DamagedStore> withKey(Path generation, EngineSession session) {
+        String name = member.root().relativize(generation).toString();
+        try (EngineView view = session.view()) {
+            // The rows decide first, because the one that names the key may be the damaged one.
+            Optional<DataKey> key = member.keys().all().stream().filter(candidate -> opensRow(view, new EncryptedRows(candidate))).findFirst();
+            return Optional.of(new DamagedStore.Engine(name, session, (key.isPresent() ? key : namedKey(view)).map(EncryptedRows::new)));
+        } catch (EngineException missing) {
+            unread.put(generation, name + " is not read, because " + missing.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private Optional<DataKey> namedKey(EngineView view) throws EngineException {
+        try {
+            return EncryptedStore.keyOf(view, member.keys().keyring());
+        } catch (EngineCorruptException damaged) {
+            // The caller finds this again. No key opens a row, so the store is plain or has no readable row.
+            return Optional.empty();
+        }
+    }
+
+    private static boolean opensRow(EngineView view, EncryptedRows rows) {
+        return Stream.of(Bucket.values()).filter(bucket -> bucket != Bucket.TENON && bucket != Bucket.META).anyMatch(bucket -> {
+            List<EncryptedRows.Row> first = new ArrayList<>();
+            isUndamaged(() -> view.scan(bucket, new byte[0], new byte[0], (key, value) -> first.add(new EncryptedRows.Row(key, value)) && first.size() < MAX_TRIED_ROWS));
+            return first.stream().anyMatch(row -> isUndamaged(() -> rows.open(bucket, row.key(), row.value())));
+        });
+    }
+
+    private static boolean isUndamaged(Runnable reading) {
+        try {
+            reading.run();
+            return true;
+        } catch (EngineCorruptException damaged) {
+            return false;
+        }
+    }
+
     /** The caller would take any failure of a scan for damage, and rescue older data. */
     private static void requireWorkingScans(StorageEngine engine, Path copy) throws EngineException {
         try (EngineSession session = engine.open(copy, Engines.OPTIONS); EngineView view = session.view()) {
@@ -118,7 +164,7 @@ final class EngineFolders {
         }
     }
 
-    /** A line for each store whose engine is missing or has failed. */
+    /** A line for each store whose engine or key is missing, or whose engine has failed. */
     List<String> unread() {
         return List.copyOf(unread.values());
     }

@@ -33,6 +33,7 @@ final class Rescue {
 
     private final MemberFolder damaged;
     private final List<Path> snapshots;
+    private final Optional<Path> snapshotKey;
     private final ProgressLine progress;
     private final List<String> sources = new ArrayList<>();
     private final List<DamagedStore> used = new ArrayList<>();
@@ -41,27 +42,32 @@ final class Rescue {
     private Optional<LostKeys> lostKeys = Optional.empty();
     private boolean hasV2Writes;
 
-    /** @param snapshots files, and folders of files, that may help */
-    Rescue(MemberFolder damaged, List<Path> snapshots, ProgressLine progress) {
+    /**
+     * @param snapshots   files, and folders of files, that may help
+     * @param snapshotKey the file with the key of the encrypted ones
+     */
+    Rescue(MemberFolder damaged, List<Path> snapshots, Optional<Path> snapshotKey, ProgressLine progress) {
         this.damaged = damaged;
         this.snapshots = snapshots;
+        this.snapshotKey = snapshotKey;
         this.progress = progress;
     }
 
     /**
      * Writes the state as a database of etcd.
      *
-     * @param scratch an empty folder for temporary files
+     * @param database other states are written beside it, and are encrypted if it is
+     * @param scratch  an empty folder for copies of the stores
      */
     void writeTo(Path database, Path scratch) throws IOException {
         progress.begin("reading the log");
-        DamagedLog found = DamagedLog.read(damaged.wal());
+        DamagedLog found = DamagedLog.read(damaged.wal(), damaged.keys().keyring());
         try (Closeable _ = found.lock().orElse(() -> { }); DamagedStores stores = new DamagedStores(damaged, scratch, found)) {
             progress.begin("reading the stores");
-            stores.readAll(snapshots, progress);
+            stores.readAll(snapshots, snapshotKey, progress);
             DamagedLog log = stores.log();
             Choice base = stores.best();
-            write(base, stores, database, scratch);
+            write(base, stores, database);
             Optional<Choice> newer = stores.snapshotBeyond(base, database);
             if (newer.isPresent()) {
                 base = newer.get();
@@ -69,13 +75,13 @@ final class Rescue {
                 sources.clear();
                 missing.clear();
                 unconfirmedKeys.clear();
-                write(base, stores, database, scratch);
+                write(base, stores, database);
             }
             stores.notUsed(used).forEach(other -> sources.add("not used " + other));
             if (!missing.isEmpty()) {
                 lostKeys = Optional.of(findLostKeys(base, log, database));
             }
-            (base.findings().hasV2Keys() || hasV2Writes ? Optional.of(V2_KEYS) : v2KeysIn(damaged.snap())).ifPresent(missing::add);
+            (base.findings().hasV2Keys() || hasV2Writes ? Optional.of(V2_KEYS) : v2KeysInSnapshot()).ifPresent(missing::add);
         }
     }
 
@@ -84,10 +90,10 @@ final class Rescue {
      */
     RescuedMember writeOwnStateTo(Path database, Path scratch) throws IOException {
         progress.begin("reading the log");
-        DamagedLog found = DamagedLog.read(damaged.wal());
+        DamagedLog found = DamagedLog.read(damaged.wal(), damaged.keys().keyring());
         try (Closeable _ = found.lock().orElse(() -> { }); DamagedStores stores = new DamagedStores(damaged, scratch, found)) {
             progress.begin("reading the stores");
-            stores.readAll(snapshots, progress);
+            stores.readAll(snapshots, snapshotKey, progress);
             Optional<Choice> base = stores.bestOfMember();
             if (base.isEmpty()) {
                 return new RescuedMember(Optional.empty(), stores.lastKnownIndex(), Stream.concat(stores.notUsed(List.of()).stream(),
@@ -96,15 +102,15 @@ final class Rescue {
             if (base.get().findings().hasGaps()) {
                 stores.forgetUnconfirmedSnapshots(base.get());
             }
-            write(base.get(), stores, database, scratch);
-            if (base.get().findings().hasV2Keys() || hasV2Writes || v2KeysIn(damaged.snap()).isPresent()) {
+            write(base.get(), stores, database);
+            if (base.get().findings().hasV2Keys() || hasV2Writes || v2KeysInSnapshot().isPresent()) {
                 missing.add(V2_KEYS);
             }
             return RescuedMember.of(base.get(), used, stores, missing);
         }
     }
 
-    private void write(Choice base, DamagedStores stores, Path database, Path scratch) throws IOException {
+    private void write(Choice base, DamagedStores stores, Path database) throws IOException {
         sources.add("store    " + base.describe());
         sources.add("log      " + base.rest().summary() + stores.log().copies().stream().map(name -> "; with " + name).collect(Collectors.joining()));
         if (!Files.isDirectory(damaged.wal())) {
@@ -115,7 +121,7 @@ final class Rescue {
         used.clear();
         used.add(base.store());
         older.ifPresent(choice -> used.add(choice.store()));
-        Path olderDatabase = scratch.resolve("older.db");
+        Path olderDatabase = database.resolveSibling("older.db");
         if (older.isPresent()) {
             withEntries(older.get(), stores.log(), rows -> older.get().store().writeTo(rows, _ -> { }), olderDatabase);
         }
@@ -153,7 +159,7 @@ final class Rescue {
             return;
         }
         LogReplay.run(new Restoration.Content(choice.store().name(), rows, tail -> log.forEach(rest.first(), rest.last(), entry -> add(entry, tail))),
-                database, database.resolveSibling("replay"), progress);
+                database, progress);
     }
 
     private void add(Entry entry, LogTail tail) throws IOException {
@@ -172,9 +178,9 @@ final class Rescue {
     }
 
     /** The line about keys of the v2 API in etcd's newest snapshot file. */
-    private static Optional<String> v2KeysIn(Path snapshots) {
+    private Optional<String> v2KeysInSnapshot() {
         try {
-            return DamagedLog.newestSnapshot(snapshots).filter(CheckCommand.V2Store::isIn).map(_ -> V2_KEYS);
+            return DamagedLog.newestSnapshot(damaged.snap(), damaged.keys().keyring()).filter(CheckCommand.V2Store::isIn).map(_ -> V2_KEYS);
         } catch (IOException unreadable) {
             return Optional.of("keys of the v2 API, if there were any: a snapshot file cannot be read (" + unreadable.getMessage() + ")");
         }

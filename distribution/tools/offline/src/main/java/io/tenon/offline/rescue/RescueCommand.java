@@ -5,10 +5,14 @@ import io.tenon.offline.choices.KeptChoicesCommand;
 import io.tenon.offline.choices.SourceChoices;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.snapshot.Restoration;
+import io.tenon.offline.store.GivenKeys;
+import io.tenon.offline.store.KeyOptions;
 import io.tenon.offline.store.MemberFolder;
+import io.tenon.offline.store.MemberKeys;
 import io.tenon.offline.store.PrivateFiles;
 import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.spi.command.CommandException;
+import io.tenon.spi.encryption.MasterKey;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -63,6 +67,9 @@ public final class RescueCommand implements Callable<Integer> {
             + "be repeated. Those in DIR/snapshots are always used.")
     private List<Path> snapshots = new ArrayList<>();
 
+    @Option(names = "--key-file", paramLabel = "FILE", description = "The backup's key, for encrypted snapshots.")
+    private Optional<Path> keyFile = Optional.empty();
+
     @Option(names = "--bump-revision", paramLabel = "N", description = "Increase the latest revision by this much, so that watchers and caches notice "
             + "that data are missing. Needs --mark-compacted.")
     private long bump;
@@ -72,6 +79,9 @@ public final class RescueCommand implements Callable<Integer> {
 
     @Mixin(name = ChoiceOptions.MIXIN)
     private ChoiceOptions choiceOptions;
+
+    @Mixin
+    private KeyOptions.ForNewMember keyOptions;
 
     @Override
     public Integer call() throws IOException {
@@ -83,7 +93,8 @@ public final class RescueCommand implements Callable<Integer> {
                 throw new NoSuchFileException(snapshot.toString());
             }
         }
-        MemberFolder damaged = new MemberFolder(directory, walDirectory);
+        GivenKeys keys = keyFile.isPresent() ? keyOptions.read().withSealedTemporaryFiles() : keyOptions.read();
+        MemberFolder damaged = keys.forRescue(new MemberFolder(directory, walDirectory));
         if (!Files.isDirectory(damaged.member())) {
             throw new CommandException(directory + " is not a data directory: it has no folder member");
         }
@@ -93,8 +104,13 @@ public final class RescueCommand implements Callable<Integer> {
         ProgressLine progress = ProgressLine.onTerminal();
         Restoration restoration = new Restoration(new MemberFolder(target, Optional.empty()), Map.of("name", name, "initial-cluster", name + "=" + peerUrl,
                 "initial-cluster-token", "etcd-cluster", "initial-advertise-peer-urls", peerUrl), progress);
-        Rescue rescue = new Rescue(damaged, Stream.concat(snapshots.stream(), Stream.of(directory.resolve("snapshots"))).toList(), progress);
-        restoration.restoreChoices(choiceOptions, SourceChoices.ofMember(directory.toString(), damaged.member()));
+        Rescue rescue = new Rescue(damaged, Stream.concat(snapshots.stream(), Stream.of(directory.resolve("snapshots"))).toList(), keyFile, progress);
+        restoration.restoreChoices(choiceOptions, SourceChoices.ofMember(directory.toString(), damaged.member()), keys);
+        if (keyFile.isPresent()) {
+            // Otherwise a file without a key would look like a damaged snapshot.
+            MasterKey.read(keyFile.get());
+            keys.requireProtection(restoration.keys());
+        }
         // The restore removes this folder, also after a failure.
         Path scratch = target.resolve(DataDirectory.UNFINISHED_RESTORE).resolve("rescue");
         long revision = restoration.run(new Restoration.Content(directory.toString(), database -> {
@@ -119,7 +135,7 @@ public final class RescueCommand implements Callable<Integer> {
         boolean complete = rescue.missing().isEmpty();
         rescue.sources().forEach(out::println);
         rescue.missing().forEach(gap -> out.println("missing  " + gap));
-        rescue.lostKeys().ifPresent(keys -> report(keys, out));
+        rescue.lostKeys().ifPresent(keys -> report(keys, restoration.keys(), out));
         restoration.printChoices(out);
         out.println("written  " + target + ", " + (complete ? "complete" : "incomplete") + ", at revision " + revision + "; start it with: bin/tenon --name "
                 + name + " --data-dir " + target
@@ -127,10 +143,11 @@ public final class RescueCommand implements Callable<Integer> {
         return complete ? 0 : INCOMPLETE;
     }
 
-    private void report(LostKeys keys, PrintWriter out) {
-        keys.lines().limit(MAX_PRINTED_KEYS).forEach(out::println);
+    /** An encrypted directory must not have a list of names, so all of them are printed. */
+    private void report(LostKeys keys, MemberKeys member, PrintWriter out) {
+        keys.lines().limit(member.isEncrypted() ? Long.MAX_VALUE : MAX_PRINTED_KEYS).forEach(out::println);
         out.println("keys     " + (keys.count() == 0 ? "unknown: the affected keys are named only in the missing records"
-                : keys.count() + ", and any that only the missing records name; " + save(keys)));
+                : keys.count() + ", and any that only the missing records name; " + (member.isEncrypted() ? "the list is above" : save(keys))));
         if (bump == 0) {
             out.println("note     clients may have seen later revisions. For Kubernetes and other clients that watch or cache, rescue again with "
                     + "--bump-revision 1000000000 --mark-compacted");

@@ -8,6 +8,7 @@ import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.commands.OutputFile;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.rescue.DamagedStores.Choice;
+import io.tenon.offline.sealed.SealedFileSystem;
 import io.tenon.offline.snapshot.LogReplay;
 import io.tenon.offline.snapshot.LoggedMembers;
 import io.tenon.offline.store.MemberFolder;
@@ -54,10 +55,12 @@ public record RescuedMember(Optional<State> state, long lastKnownIndex, List<Str
      */
     public static RescuedMember write(MemberFolder damaged, List<Path> snapshots, Path snapshot, ProgressLine progress) throws IOException {
         Path scratch = snapshot.resolveSibling("rescue");
+        // An engine opens its files itself, and they are as protected as the member's.
+        Path stores = SealedFileSystem.stored(scratch.resolve("stores"));
         try {
-            PrivateFiles.create(scratch.resolve("stores"));
+            PrivateFiles.create(stores);
             Path database = scratch.resolve("db");
-            RescuedMember rescued = new Rescue(damaged, snapshots, progress).writeOwnStateTo(database, scratch.resolve("stores"));
+            RescuedMember rescued = new Rescue(damaged, snapshots, Optional.empty(), progress).writeOwnStateTo(database, stores);
             if (rescued.state.isPresent()) {
                 LogReplay.putPlaceAndMembers(rescued.state.get().place, rescued.state.get().members, database);
                 try (OutputFile file = OutputFile.at(snapshot)) {

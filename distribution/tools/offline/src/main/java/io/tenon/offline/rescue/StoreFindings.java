@@ -137,6 +137,12 @@ final class StoreFindings {
                 + (begin.isEmpty() && end.isEmpty() ? ", all of them" : "") + " (" + reason + ")");
     }
 
+    /** Rows of a bucket cannot be read, and neither can their keys. */
+    void lostUnnamed(Bucket bucket, String reason) {
+        gaps.add(new Gap(Optional.of(bucket.bucketName()), new byte[0], Optional.empty()));
+        lost("some rows of " + bucket.bucketName() + " (" + reason + ")");
+    }
+
     private static long boundRevision(byte[] key) {
         return RowKeys.uncheckedMain(Arrays.copyOf(key, Math.max(key.length, Long.BYTES)));
     }

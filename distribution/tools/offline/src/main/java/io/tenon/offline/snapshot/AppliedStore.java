@@ -33,15 +33,15 @@ final class AppliedStore {
             if (store.entriesBehind() <= 0) {
                 return read(store.session(), reading);
             }
-            Path database = store.scratch().resolve("applied.db");
+            Path database = folder.keys().temporary(store.scratch().resolve("applied.db"));
             read(store.session(), rows -> {
                 LoggedMembers members = membersOf(rows, store);
                 LogReplay.run(new Restoration.Content(folder.root().toString(), copy -> Restoration.Content.export(rows, copy),
-                        tail -> store.forEachUnapplied(entry -> LogReplay.add(entry, tail))), database, store.scratch().resolve("replay"), progress);
+                        tail -> store.forEachUnapplied(entry -> LogReplay.add(entry, tail))), database, progress);
                 LogReplay.putPlaceAndMembers(store.lastEntry(), members.list(), database);
                 return database;
             });
-            try (EngineSession applied = new BoltEngine().openInUse(store.scratch().resolve("applied"), database, Engines.OPTIONS)) {
+            try (EngineSession applied = new BoltEngine().openInUse(database.resolveSibling("applied"), database, Engines.OPTIONS)) {
                 return read(applied, reading);
             }
         });

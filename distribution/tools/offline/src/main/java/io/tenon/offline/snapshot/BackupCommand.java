@@ -4,6 +4,8 @@ import io.tenon.offline.choices.ChoiceOptions;
 import io.tenon.offline.choices.KeptChoicesCommand;
 import io.tenon.offline.choices.SourceChoices;
 import io.tenon.offline.command.ProgressLine;
+import io.tenon.offline.store.GivenKeys;
+import io.tenon.offline.store.KeyOptions;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.spi.command.CommandException;
 import java.io.IOException;
@@ -42,6 +44,9 @@ public final class BackupCommand implements Callable<Integer> {
     @Mixin(name = ChoiceOptions.MIXIN)
     private ChoiceOptions choiceOptions;
 
+    @Mixin
+    private KeyOptions.ForNewMember keyOptions;
+
     /** Without them nothing would be left to copy. */
     @Option(names = "--with-v3", arity = "0..1", defaultValue = "true", fallbackValue = "true", hidden = true)
     private boolean withV3;
@@ -52,7 +57,8 @@ public final class BackupCommand implements Callable<Integer> {
             throw new ParameterException(command.commandLine(), "backup needs --data-dir and --backup-dir, or one of the commands list, restore and verify"
                     + (command.subcommands().isEmpty() ? ", which are missing: the bundle backup is not installed, or an older one is in deploy/" : ""));
         }
-        MemberFolder folder = new MemberFolder(root.get(), wal);
+        GivenKeys keys = keyOptions.read();
+        MemberFolder folder = keys.forReading(new MemberFolder(root.get(), wal));
         if (!withV3) {
             throw new CommandException("--with-v3=false is not available in this version of Tenon: only keys of the v3 API are copied");
         }
@@ -61,7 +67,7 @@ public final class BackupCommand implements Callable<Integer> {
         Restoration restoration = new Restoration(new MemberFolder(backup.get(), backupWal), Map.of("name", "default", "initial-cluster", "default=" + url,
                 "initial-cluster-token", "etcd-cluster", "initial-advertise-peer-urls", url), progress);
         return AppliedStore.read(folder, progress, rows -> {
-            restoration.restoreChoices(choiceOptions, SourceChoices.ofMember(folder.root().toString(), folder.member()));
+            restoration.restoreChoices(choiceOptions, SourceChoices.ofMember(folder.root().toString(), folder.member()), keys);
             restoration.run(Restoration.Content.of(folder.root().toString(), rows, progress), 0, Optional.empty());
             restoration.printChoices(command.commandLine().getErr());
             KeptChoicesCommand.warnIfLeftBehind(folder.member(), command.commandLine().getErr());

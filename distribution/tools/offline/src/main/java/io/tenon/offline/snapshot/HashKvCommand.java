@@ -7,6 +7,7 @@ import io.tenon.mvcc.StoredHash;
 import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.command.OutputFormat.Figure;
 import io.tenon.offline.command.ProgressLine;
+import io.tenon.offline.store.KeyOptions;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineView;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -44,6 +46,9 @@ public final class HashKvCommand implements Callable<Integer> {
     @Option(names = "--wal-dir", paramLabel = "DIR", description = "The write-ahead log, if it is not in DIR.")
     private Optional<Path> walDirectory;
 
+    @Mixin
+    private KeyOptions keyOptions;
+
     @Override
     public Integer call() throws IOException {
         OutputFormat format = OutputFormat.chosen(command);
@@ -57,7 +62,7 @@ public final class HashKvCommand implements Callable<Integer> {
     private StoredHash hash() throws IOException {
         ProgressLine progress = ProgressLine.onTerminal();
         try {
-            return Files.isDirectory(place) ? ofMember(MemberFolder.find(place, walDirectory), progress) : ofSnapshot(progress);
+            return Files.isDirectory(place) ? ofMember(keyOptions.read().forReading(MemberFolder.find(place, walDirectory)), progress) : ofSnapshot(progress);
         } finally {
             progress.end();
         }

@@ -10,9 +10,11 @@ import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.command.ProgressLine;
+import io.tenon.offline.sealed.SealedFileSystem;
 import io.tenon.offline.store.Engines;
 import io.tenon.offline.store.LogTail;
 import io.tenon.offline.store.MemberFolder;
+import io.tenon.offline.store.MemberKeys;
 import io.tenon.offline.store.RowChanges;
 import io.tenon.runtime.member.proposal.RequestCodec;
 import io.tenon.spi.storage.Bucket;
@@ -41,7 +43,6 @@ public final class LogReplay {
     private static final String OWN_URL = "http://127.0.0.1:1";
     private static final Map<String, String> CLUSTER = Map.of("name", "replay", "initial-advertise-peer-urls", OWN_URL, "initial-cluster",
             "replay=" + OWN_URL + ",absent=http://127.0.0.1:2");
-    private static final String ENGINE = "bolt";
     private static final long POLL_MILLIS = 5;
     /** An apply loop that waits this long has stopped before an entry that this version does not know. */
     private static final Duration ENTRY_TIMEOUT = Duration.ofMinutes(5);
@@ -49,13 +50,10 @@ public final class LogReplay {
     private LogReplay() {
     }
 
-    /**
-     * Writes the database that results from a content's database and entries.
-     *
-     * @param scratch a folder that this method creates and removes
-     */
-    public static void run(Restoration.Content content, Path database, Path scratch, ProgressLine progress) throws IOException {
-        MemberFolder folder = new MemberFolder(scratch, Optional.empty());
+    /** Writes the database that results from a content's database and entries. The member is beside that file meanwhile, and is encrypted if the file is. */
+    public static void run(Restoration.Content content, Path database, ProgressLine progress) throws IOException {
+        Path scratch = SealedFileSystem.stored(database.resolveSibling("replay"));
+        MemberFolder folder = new MemberFolder(scratch, Optional.empty()).with(MemberKeys.like(database));
         try {
             new Restoration(folder, CLUSTER, progress).run(content, 0, Optional.empty());
             progress.begin("applying the log");
@@ -104,11 +102,11 @@ public final class LogReplay {
 
     private static void applyAll(MemberFolder folder, Path database) throws IOException {
         Map<String, String> flags = new HashMap<>(CLUSTER);
-        // The cluster's version decides the effect of an entry; the member's own only has to be as new.
-        flags.putAll(Map.of("data-dir", folder.root().toString(), "tenon-storage-engine", ENGINE, "tenon-compat",
+        // The cluster's version decides the effect of an entry; the member's own only has to be as new. An encrypted member has its engine already.
+        flags.putAll(Map.of("data-dir", folder.root().toString(), "tenon-storage-engine", "bolt", "tenon-compat",
                 Compat.values()[Compat.values().length - 1].minorVersion()));
-        try (OfflineMember member = OfflineMember.start(Flags.parse(flags), new WalStore())) {
-            Files.delete(folder.snap().resolve("db.imported"));
+        try (OfflineMember member = OfflineMember.start(Flags.parse(flags), new WalStore(), folder.keys().keyring())) {
+            Files.deleteIfExists(folder.snap().resolve("db.imported"));
             awaitApplied(member);
             member.flush();
             try (EngineView view = member.parts().storage().openView()) {

@@ -7,6 +7,7 @@ import io.tenon.api.auth.Gate;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.lease.Leases;
 import io.tenon.api.loop.WorkerPool;
@@ -62,10 +63,10 @@ public final class OfflineMember implements NodeControl, AutoCloseable {
     }
 
     /** Starts it on the data directory that the configuration names, with the engine that MANIFEST names. */
-    public static OfflineMember start(NodeConfig config, LogStore log) throws IOException {
+    public static OfflineMember start(NodeConfig config, LogStore log, Keyring keys) throws IOException {
         OfflineMember member = new OfflineMember();
         try {
-            member.startNode(config, log);
+            member.startNode(config, log, keys);
             return member;
         } catch (StartRefusedException | EngineCorruptException | IOException refused) {
             try (member) {
@@ -74,14 +75,14 @@ public final class OfflineMember implements NodeControl, AutoCloseable {
         }
     }
 
-    private void startNode(NodeConfig config, LogStore log) throws IOException, StartRefusedException {
+    private void startNode(NodeConfig config, LogStore log, Keyring keys) throws IOException, StartRefusedException {
         ProposalService proposals = new ProposalService();
         PeerAddresses peers = new PeerAddresses();
         DataDirectory data = DataDirectory.of(config);
         EtcdDatabaseFiles databaseFiles = EtcdDatabaseFiles.in(data.snap());
         databaseFiles.form(Optional.of(new EtcdDatabase()));
-        Node node = new Node(config, new Node.Environment(threads, new LocalEngineDirectory(data), System::currentTimeMillis, () -> 0, new NewCluster(config),
-                peers, databaseFiles, this::fail));
+        Node node = new Node(config, new Node.Environment(threads, new LocalEngineDirectory(data, keys), System::currentTimeMillis, () -> 0,
+                new NewCluster(config), peers, databaseFiles, this::fail));
         MemberFolder folder = new MemberFolder(config.dataDirectory(), Optional.empty());
         // With PreVote, a member that reaches no majority keeps its term.
         node.start(new Node.Providers(log, Engines.of(node.engineId(), folder), new RaftProvider(), machines(config, proposals, peers),

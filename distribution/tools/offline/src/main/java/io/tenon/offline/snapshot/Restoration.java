@@ -21,8 +21,10 @@ import io.tenon.offline.choices.SourceChoices;
 import io.tenon.offline.command.ProgressLine;
 import io.tenon.offline.snapshot.SnapshotFile.HashCheck;
 import io.tenon.offline.store.Engines;
+import io.tenon.offline.store.GivenKeys;
 import io.tenon.offline.store.LogTail;
 import io.tenon.offline.store.MemberFolder;
+import io.tenon.offline.store.MemberKeys;
 import io.tenon.offline.store.MemberStore;
 import io.tenon.offline.store.OfflineLog;
 import io.tenon.offline.store.OfflineStore;
@@ -30,6 +32,7 @@ import io.tenon.offline.store.PrivateFiles;
 import io.tenon.offline.store.RowChanges;
 import io.tenon.offline.store.StoredVersion;
 import io.tenon.runtime.member.bootstrap.NewCluster;
+import io.tenon.runtime.member.encryption.EncryptedStore;
 import io.tenon.runtime.member.storage.RowCursor;
 import io.tenon.runtime.member.storage.SplitCommit;
 import io.tenon.spi.command.CommandException;
@@ -56,7 +59,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Makes a data directory from a snapshot: etcd's database with the members of a new cluster, and the log that this cluster begins with. */
+/**
+ * Makes a data directory from a snapshot: etcd's database with the members of a new cluster, and the log that this cluster begins with. An
+ * encrypted directory cannot have that database, so its engine is filled from an encrypted temporary one.
+ */
 public final class Restoration {
     /** Among the flags, names the newest version of etcd that the directory is for. */
     static final String VERSION_FLAG = "tenon-compat";
@@ -66,11 +72,14 @@ public final class Restoration {
     private final Optional<Compat> askedVersion;
     private final ProgressLine progress;
     private final String name;
+    private final String defaultEngine;
+    private MemberKeys keys;
     private Optional<String> warning = Optional.empty();
     private Optional<RestoredChoices> choices = Optional.empty();
 
     /**
-     * @param flags those of the member, by name
+     * @param target has the keys of the new directory, unless they are selected with the choices
+     * @param flags  those of the member, by name
      * @throws io.tenon.api.config.BadFlagException they do not fit together
      */
     public Restoration(MemberFolder target, Map<String, String> flags, ProgressLine progress) {
@@ -79,6 +88,8 @@ public final class Restoration {
         NodeConfig config = Flags.parse(flags);
         BootstrapCheck.check(config, UrlAddress::lookUp);
         name = config.name();
+        defaultEngine = config.storage().engine();
+        keys = target.keys();
         cluster = new NewCluster(config);
         askedVersion = flags.containsKey(VERSION_FLAG) ? Optional.of(config.compat()) : Optional.empty();
     }
@@ -137,19 +148,26 @@ public final class Restoration {
         return cluster.members();
     }
 
-    /** Selects the choices of a source for the members of the new cluster, and has the member made with them. */
-    public void restoreChoices(ChoiceOptions options, SourceChoices source) throws IOException {
+    /** Selects the choices of a source for the members of the new cluster, and has the member made with them, and with its key. */
+    public void restoreChoices(ChoiceOptions options, SourceChoices source, GivenKeys given) throws IOException {
         restoreChoices(options.selectForMembers(List.of(source), members().stream().flatMap(member -> member.peerUrls().stream()).toList(), Map.of()));
+        keys = given.forNewMember(choices.orElseThrow().keySourceOf(name));
     }
 
-    /** Lists the selected choices. */
+    /** Lists the selected choices, and names the key. */
     public void printChoices(PrintWriter out) {
         choices.ifPresent(selected -> selected.lines().forEach(line -> out.println("choices  " + line)));
+        keys.describeNew().ifPresent(line -> out.println("encrypted " + line));
     }
 
     /** Has the member made with these choices. */
     public void restoreChoices(RestoredChoices selected) {
         choices = Optional.of(selected);
+    }
+
+    /** The keys of the new directory. */
+    public MemberKeys keys() {
+        return keys;
     }
 
     /** After {@link #run}: a sentence, if etcdutl would give the data another revision. */
@@ -166,7 +184,7 @@ public final class Restoration {
      * Durable on return. A failure leaves no files.
      *
      * @param bump   by how much the latest revision grows; 0 leaves it
-     * @param engine to keep the data in from the beginning; without one the first start decides
+     * @param engine to keep the data in from the beginning; without one the first start decides, and an encrypted directory gets the default
      * @return the latest revision in the restored database
      */
     public long run(Content content, long bump, Optional<StorageEngine> engine) throws IOException {
@@ -181,18 +199,34 @@ public final class Restoration {
 
     /** As {@link #run}, in the unfinished folder of a {@link RestoreTarget} that the caller has claimed and puts in place. */
     public long build(MemberFolder unfinished, Content content, long bump, Optional<StorageEngine> engine) throws IOException {
-        content.database.writeTo(unfinished.database());
-        long revision = changeRowsOf(unfinished, content, bump);
-        writeLog(unfinished, content, engine);
+        Path database = keys.isEncrypted() ? beginEncrypted(unfinished, engine) : unfinished.database();
+        content.database.writeTo(database);
+        long revision = changeRowsOf(unfinished, database, content, bump);
+        writeLog(unfinished.with(keys), content);
+        if (engine.isPresent() || keys.isEncrypted()) {
+            takeOver(unfinished.with(keys), database, engine.isPresent() ? engine.get() : Engines.of(defaultEngine));
+        }
         if (choices.isPresent()) {
             choices.get().giveTo(unfinished.member(), name);
         }
         return revision;
     }
 
-    private long changeRowsOf(MemberFolder unfinished, Content content, long bump) throws IOException {
+    /** Records the key, and returns the path of the temporary database. */
+    private Path beginEncrypted(MemberFolder unfinished, Optional<StorageEngine> engine) throws IOException {
+        if (engine.isPresent() && engine.get().keepsEtcdDatabase()) {
+            throw new CommandException(EncryptedStore.refusal(engine.get()) + "; choose another engine");
+        }
+        PrivateFiles.create(unfinished.engines());
+        keys.recorded().write(unfinished.engines());
+        Path folder = unfinished.root().resolve("import");
+        PrivateFiles.create(folder);
+        return keys.temporary(folder.resolve("db"));
+    }
+
+    private long changeRowsOf(MemberFolder unfinished, Path database, Content content, long bump) throws IOException {
         try {
-            return changeRows(unfinished, content, bump);
+            return changeRows(unfinished, database, content, bump);
         } catch (EngineCorruptException damage) {
             // The engine's message names the copy, and gives advice for a member.
             throw new IOException(content.name + ": " + (damage.getCause() == null ? damage : damage.getCause()).getMessage(), damage);
@@ -200,10 +234,10 @@ public final class Restoration {
     }
 
     /** Removes the members of the snapshot's cluster, and its place in the log, which has no meaning in the new one. */
-    private long changeRows(MemberFolder unfinished, Content content, long bump) throws IOException {
+    private long changeRows(MemberFolder unfinished, Path database, Content content, long bump) throws IOException {
         progress.begin("checking the database");
-        Path companions = unfinished.root().resolve("companions");
-        try (EngineSession session = new BoltEngine().openInUse(companions, unfinished.database(), Engines.OPTIONS)) {
+        Path companions = keys.temporary(unfinished.root().resolve("companions"));
+        try (EngineSession session = new BoltEngine().openInUse(companions, database, Engines.OPTIONS)) {
             // The file may be the copy of a running member's database.
             SplitCommit.rollBack(session, session.applied().index());
             RowChanges changes = new RowChanges();
@@ -270,7 +304,7 @@ public final class Restoration {
         return new LogMark(beginning.hardState().term(), beginning.hardState().commit());
     }
 
-    private void writeLog(MemberFolder unfinished, Content content, Optional<StorageEngine> engine) throws IOException {
+    private void writeLog(MemberFolder unfinished, Content content) throws IOException {
         List<Long> ids = cluster.members().stream().map(ClusterMember::id).toList();
         // No member has started, so none has published its name yet.
         List<ClusterMember> silent = cluster.members().stream().map(member -> member.withAttributes("", List.of())).toList();
@@ -281,14 +315,11 @@ public final class Restoration {
             content.entries.addTo(tail);
             tail.write();
         }
-        if (engine.isPresent()) {
-            takeOver(unfinished, engine.get());
-        }
     }
 
-    private void takeOver(MemberFolder unfinished, StorageEngine engine) throws IOException {
+    private void takeOver(MemberFolder unfinished, Path database, StorageEngine engine) throws IOException {
         progress.begin("filling the storage engine");
-        try (OfflineLog log = OfflineLog.open(unfinished.log()); OfflineStore member = MemberStore.takeOver(unfinished, log, engine)) {
+        try (OfflineLog log = OfflineLog.open(unfinished.log()); OfflineStore member = MemberStore.takeOver(unfinished, database.getParent(), log, engine)) {
             member.session().flush();
         }
         if (!Engines.isShipped(engine)) {
@@ -298,7 +329,7 @@ public final class Restoration {
                 RowCursor.checkAll(view);
             }
         }
-        Files.deleteIfExists(unfinished.snap().resolve("db.imported"));
+        Files.deleteIfExists(database.resolveSibling("db.imported"));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.tenon.offline.snapshot;
 
 import io.tenon.api.config.ManagedDirectory;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.encryption.KeyRecord;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.PrivateFiles;
 import io.tenon.runtime.member.folder.DataDirectory;
@@ -32,7 +33,7 @@ public final class RestoreTarget implements AutoCloseable {
     private static final Set<String> KEPT_FILES = Set.of(ManagedDirectory.SIGHTING_FILE, ManagedDirectory.EXCLUDE_FILE, ManagedDirectory.BOOTSTRAP_FILE);
     private static final String LOCK = "lock";
     /** The files that a node creates in {@code member/tenon} before it opens any data. */
-    private static final Pattern START_FILE = Pattern.compile("felix-\\d+(\\.lock)?|shell");
+    private static final Pattern START_FILE = Pattern.compile("felix-\\d+(\\.lock)?|shell|" + KeyRecord.FILE);
 
     private final MemberFolder target;
     private final MemberFolder unfinished;

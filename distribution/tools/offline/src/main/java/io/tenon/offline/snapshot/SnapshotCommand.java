@@ -16,6 +16,8 @@ import io.tenon.offline.remote.RemoteMember;
 import io.tenon.offline.snapshot.Restoration.Content;
 import io.tenon.offline.snapshot.SnapshotFile.HashCheck;
 import io.tenon.offline.store.Engines;
+import io.tenon.offline.store.GivenKeys;
+import io.tenon.offline.store.KeyOptions;
 import io.tenon.offline.store.MemberFolder;
 import io.tenon.offline.store.MemberStore;
 import io.tenon.offline.store.StoredVersion;
@@ -70,7 +72,7 @@ public final class SnapshotCommand extends CommandGroup {
     }
 
     @Command(name = "save", sortOptions = false, description = {
-        "Saves a snapshot of a running member of Tenon or etcd, or with --data-dir of a stopped one."})
+        "Saves a snapshot of a running member of Tenon or etcd, or with --data-dir of a stopped one. The file has etcd's format, which is not encrypted."})
     static final class Save implements Callable<Integer> {
         @Spec
         private CommandSpec command;
@@ -91,10 +93,17 @@ public final class SnapshotCommand extends CommandGroup {
         @Option(names = "--wal-dir", paramLabel = "DIR", description = "Its write-ahead log, if it is not in --data-dir.")
         private Optional<Path> walDirectory;
 
+        @Mixin
+        private KeyOptions keyOptions;
+
         @Override
         public Integer call() throws IOException {
             if (dataDirectory.isPresent()) {
-                saveStore(new MemberFolder(dataDirectory.get(), walDirectory), file);
+                MemberFolder folder = keyOptions.read().forReading(new MemberFolder(dataDirectory.get(), walDirectory));
+                saveStore(folder, file);
+                if (folder.keys().isEncrypted()) {
+                    command.commandLine().getErr().println("Note: " + SnapshotWriter.plainNote(file));
+                }
                 SourceChoices origin = SourceChoices.ofMember(dataDirectory.get().toString(), dataDirectory.get().resolve("member"));
                 origin.failure().ifPresent(reason -> command.commandLine().getErr().println("Warning: the cluster's choices " + reason));
                 ChoiceFiles.write(ChoiceFiles.beside(file), origin.choices().map(SavedChoices::encode));
@@ -183,7 +192,8 @@ public final class SnapshotCommand extends CommandGroup {
         private boolean marksCompacted;
 
         @Option(names = "--engine", paramLabel = "ENGINE", description = "Storage engine to fill now: bolt, mvstore, rocksdb, memory or a deployed one. "
-                + "Without it, etcd 3.5 and Tenon can both start on the directory; Tenon then converts it to its own --tenon-storage-engine.")
+                + "Without it, etcd 3.5 and Tenon can both start on the directory; Tenon then converts it to its own --tenon-storage-engine. An "
+                + "encrypted directory gets mvstore.")
         private Optional<String> engine;
 
         @Option(names = "--tenon-compat", paramLabel = "X.Y", defaultValue = "${env:TENON_ETCD_VERSION:-}",
@@ -192,6 +202,9 @@ public final class SnapshotCommand extends CommandGroup {
 
         @Mixin(name = ChoiceOptions.MIXIN)
         private ChoiceOptions choiceOptions;
+
+        @Mixin
+        private KeyOptions.ForNewMember keyOptions;
 
         /** Accepted for scripts that were written for etcdutl: the database is not mapped into memory here. */
         @Option(names = "--initial-memory-map-size", hidden = true)
@@ -213,6 +226,7 @@ public final class SnapshotCommand extends CommandGroup {
                 throw new CommandException("--initial-cluster and --initial-advertise-peer-urls must not be empty");
             }
             Optional<StorageEngine> filled = engine.isPresent() ? Optional.of(Engines.of(engine.get())) : Optional.empty();
+            GivenKeys keys = keyOptions.read();
             MemberFolder target = new MemberFolder(dataDirectory, walDirectory);
             ProgressLine progress = ProgressLine.onTerminal();
             Restoration restoration = new Restoration(target, flags(), progress);
@@ -223,14 +237,17 @@ public final class SnapshotCommand extends CommandGroup {
                 requireLastWrites(snapshot);
                 Path database = file.toAbsolutePath().normalize();
                 restoration.restoreChoices(choiceOptions, database.endsWith(Path.of("member", "snap", "db"))
-                        ? SourceChoices.ofMember(file.toString(), database.getParent().getParent()) : SourceChoices.ofSnapshot(file));
+                        ? SourceChoices.ofMember(file.toString(), database.getParent().getParent()) : SourceChoices.ofSnapshot(file), keys);
+                if (snapshot.content().isEncrypted()) {
+                    keys.requireProtection(restoration.keys());
+                }
                 report(restoration, content, target, restoration.run(content, bump, filled));
                 return 0;
             }
             // A runbook for etcd takes this path for the data of the member.
-            return AppliedStore.read(new MemberFolder(member.get().getParent(), Optional.empty()), progress, rows -> {
+            return AppliedStore.read(keys.forReading(new MemberFolder(member.get().getParent(), Optional.empty())), progress, rows -> {
                 Content content = Content.of(member.get().resolve("tenon").toString(), rows, progress);
-                restoration.restoreChoices(choiceOptions, SourceChoices.ofMember(file.toString(), member.get()));
+                restoration.restoreChoices(choiceOptions, SourceChoices.ofMember(file.toString(), member.get()), keys);
                 report(restoration, content, target, restoration.run(content, bump, filled));
                 return 0;
             });

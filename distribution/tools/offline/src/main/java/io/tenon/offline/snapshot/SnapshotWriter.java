@@ -24,6 +24,11 @@ public final class SnapshotWriter implements AutoCloseable {
         return new SnapshotWriter(file, OutputFile.at(file));
     }
 
+    /** For an operator who has given a key. */
+    public static String plainNote(Path file) {
+        return file + " is not encrypted, because a snapshot has etcd's format";
+    }
+
     /** Writes a whole database. */
     public interface Writing {
         void to(OutputStream stream) throws IOException;

@@ -33,15 +33,15 @@ final class CopyOnWriteDisk implements StoreDisk {
         sizeBytes = originalBytes;
     }
 
-    /** Opens the target of a symbolic link without changing it, and any other file as usual. */
-    static StoreDisk open(Path file) throws IOException {
+    /** Opens the target of a symbolic link without changing it, and any other file as usual. The keys protect the written blocks. */
+    static StoreDisk open(Path file, MemberKeys keys) throws IOException {
         if (!Files.isSymbolicLink(file)) {
             return FileDisk.open(file);
         }
         FileChannel original = FileChannel.open(file, StandardOpenOption.READ);
         try {
-            return new CopyOnWriteDisk(file, original, FileChannel.open(Files.createTempFile(file.getParent(), "changes", ""), StandardOpenOption.READ,
-                    StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE));
+            return new CopyOnWriteDisk(file, original, FileChannel.open(keys.temporary(Files.createTempFile(file.getParent(), "changes", "")),
+                    StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE));
         } catch (IOException failed) {
             original.close();
             throw failed;

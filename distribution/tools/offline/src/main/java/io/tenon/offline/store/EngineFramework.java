@@ -9,7 +9,6 @@ import io.tenon.cli.image.InstalledFlags;
 import io.tenon.launcher.framework.NodeFramework;
 import io.tenon.runtime.plan.BundleJar;
 import io.tenon.runtime.plan.Installation;
-import io.tenon.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -28,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -39,8 +39,9 @@ import org.osgi.framework.launch.Framework;
 import org.slf4j.LoggerFactory;
 
 /**
- * An OSGi framework without a member, in which added bundles register their engines (ADR 92). The installation's libraries take their classes from the class
- * path, so an engine implements this program's {@link StorageEngine}. A framework runs until the process ends. Used by one thread.
+ * An OSGi framework without a member, in which added bundles register their engines, ciphers and providers of keys (ADR 92). The installation's
+ * libraries take their classes from the class path, so a service implements this program's contract. A framework runs until the process ends. Used by one
+ * thread.
  */
 final class EngineFramework {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
@@ -110,11 +111,19 @@ final class EngineFramework {
     }
 
     /**
-     * Starts one candidate after the other, with the added bundles that it needs, until the engine is registered.
+     * The service of a contract that has a certain id.
+     *
+     * @param kind names such services in a message
+     */
+    record Wanted<T>(Class<T> contract, String kind, Function<T, String> idOf, String id) {
+    }
+
+    /**
+     * Starts one candidate after the other, with the added bundles that it needs, until the service is registered.
      *
      * @param problems gets the possible reasons for an empty result
      */
-    Optional<StorageEngine> find(String id, List<BundleJar> candidates, Consumer<String> problems) {
+    <T> Optional<T> find(Wanted<T> wanted, List<BundleJar> candidates, Consumer<String> problems) {
         Map<BundleJar, Bundle> installed = new LinkedHashMap<>();
         for (BundleJar jar : added) {
             try (InputStream content = Files.newInputStream(jar.copy())) {
@@ -124,17 +133,17 @@ final class EngineFramework {
             }
         }
         for (BundleJar candidate : candidates) {
-            if (!engines().containsKey(id)) {
+            if (!services(wanted).containsKey(wanted.id)) {
                 start(candidate, installed, problems);
             }
         }
-        awaitEngine(id);
-        Map<String, StorageEngine> engines = engines();
-        if (!engines.containsKey(id)) {
+        await(wanted);
+        Map<String, T> services = services(wanted);
+        if (!services.containsKey(wanted.id)) {
             problems.accept("the added bundles (" + candidates.stream().map(BundleJar::text).collect(Collectors.joining(", ")) + ") register "
-                    + (engines.isEmpty() ? "no engine" : String.join(", ", engines.keySet())) + " without a running member");
+                    + (services.isEmpty() ? "no " + wanted.kind : String.join(", ", services.keySet())) + " without a running member");
         }
-        return Optional.ofNullable(engines.get(id));
+        return Optional.ofNullable(services.get(wanted.id));
     }
 
     private void start(BundleJar jar, Map<BundleJar, Bundle> waiting, Consumer<String> problems) {
@@ -152,10 +161,10 @@ final class EngineFramework {
     }
 
     /** A bundle may register its services on another thread. */
-    private void awaitEngine(String id) {
+    private void await(Wanted<?> wanted) {
         long endNanos = System.nanoTime() + DeploySettings.DEFAULT.selfCheck().toNanos();
         try {
-            while (!engines().containsKey(id) && serviceEvents.tryAcquire(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            while (!services(wanted).containsKey(wanted.id) && serviceEvents.tryAcquire(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 serviceEvents.drainPermits();
             }
         } catch (InterruptedException stop) {
@@ -163,15 +172,15 @@ final class EngineFramework {
         }
     }
 
-    private Map<String, StorageEngine> engines() {
-        Map<String, StorageEngine> engines = new TreeMap<>();
+    private <T> Map<String, T> services(Wanted<T> wanted) {
+        Map<String, T> services = new TreeMap<>();
         try {
-            for (ServiceReference<StorageEngine> service : context.getServiceReferences(StorageEngine.class, null)) {
-                Optional.ofNullable(context.getService(service)).ifPresent(engine -> engines.putIfAbsent(engine.id(), engine));
+            for (ServiceReference<T> reference : context.getServiceReferences(wanted.contract, null)) {
+                Optional.ofNullable(context.getService(reference)).ifPresent(service -> services.putIfAbsent(wanted.idOf.apply(service), service));
             }
         } catch (InvalidSyntaxException impossible) {
             throw new IllegalStateException("there is no filter", impossible);
         }
-        return engines;
+        return services;
     }
 }

@@ -56,8 +56,9 @@ public final class Engines {
         try {
             PlannedJars jars = PlannedJars.read(home, member);
             // Only another version of its own bundle replaces a shipped engine.
-            List<BundleJar> candidates = shipped.isPresent() ? jars.replacing(id) : jars.possibleEngines();
-            Optional<StorageEngine> added = candidates.isEmpty() ? Optional.empty() : EngineFramework.of(jars).find(id, candidates, problems::add);
+            List<BundleJar> candidates = shipped.isPresent() ? jars.replacing(id) : jars.possibleProviders(StorageEngine.class);
+            Optional<StorageEngine> added = candidates.isEmpty() ? Optional.empty() : EngineFramework.of(jars)
+                    .find(new EngineFramework.Wanted<>(StorageEngine.class, "engine", StorageEngine::id, id), candidates, problems::add);
             if (added.isPresent()) {
                 candidates.stream().map(BundleJar::symbolicName).filter(jars.keptOnly()::containsKey).forEach(bundle ->
                         LOG.warn("the deployed version of the storage engine {} is used; {}", id, printable(jars.keptOnly().get(bundle))));
@@ -79,7 +80,7 @@ public final class Engines {
     }
 
     /** Names and reasons come from files of others, so their control characters must not reach the terminal. */
-    private static String printable(String text) {
+    static String printable(String text) {
         return text.replaceAll("\\p{Cc}", "?");
     }
 

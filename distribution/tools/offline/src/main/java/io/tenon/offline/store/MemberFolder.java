@@ -9,18 +9,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The layout of a data directory.
+ * The layout of a data directory, and its keys.
  *
  * @param member       the folder {@code member}, which may have been renamed
  * @param walElsewhere {@code --wal-dir}
  */
-public record MemberFolder(Path root, Path member, Optional<Path> walElsewhere) {
+public record MemberFolder(Path root, Path member, Optional<Path> walElsewhere, MemberKeys keys) {
 
+    /** Without keys. */
     public MemberFolder(Path root, Optional<Path> walElsewhere) {
-        this(root, root.resolve("member"), walElsewhere);
+        this(root, root.resolve("member"), walElsewhere, MemberKeys.PLAIN);
+    }
+
+    public MemberFolder with(MemberKeys other) {
+        return new MemberFolder(root, member, walElsewhere, other);
     }
 
     /**
@@ -42,7 +48,7 @@ public record MemberFolder(Path root, Path member, Optional<Path> walElsewhere) 
                     + renamed.stream().map(Path::toString).collect(Collectors.joining(", ")));
         }
         return renamed.stream().findFirst().or(() -> Optional.of(path).filter(MemberFolder::isMember))
-                .map(member -> new MemberFolder(path, member, walElsewhere)).orElse(usual);
+                .map(member -> new MemberFolder(path, member, walElsewhere, MemberKeys.PLAIN)).orElse(usual);
     }
 
     /** True for a folder {@code member} under any name. */
@@ -73,7 +79,7 @@ public record MemberFolder(Path root, Path member, Optional<Path> walElsewhere) 
     }
 
     public LogLocation log() {
-        return LogLocation.of(wal(), snap());
+        return LogLocation.of(wal(), snap()).with(keys.keyring());
     }
 
     /** The options that name the data directory of a stopped member. */
@@ -84,8 +90,17 @@ public record MemberFolder(Path root, Path member, Optional<Path> walElsewhere) 
         @Option(names = "--wal-dir", paramLabel = "DIR", description = "Its write-ahead log, if it is not in --data-dir.")
         private Optional<Path> wal;
 
-        public MemberFolder folder() {
-            return new MemberFolder(root, wal);
+        @Mixin
+        private KeyOptions keyOptions;
+
+        /** See {@link GivenKeys#forReading}. */
+        public MemberFolder forReading() throws IOException {
+            return keyOptions.read().forReading(new MemberFolder(root, wal));
+        }
+
+        /** See {@link GivenKeys#forChange}. */
+        public MemberFolder forChange() throws IOException {
+            return keyOptions.read().forChange(new MemberFolder(root, wal));
         }
     }
 }

@@ -1,10 +1,8 @@
 package io.tenon.offline.store;
 
 import io.tenon.api.config.DatabasePlaceholder;
-import io.tenon.api.config.Flags;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.disk.DurableFiles;
-import io.tenon.cluster.EtcdDatabase;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.snapshot.EtcdDatabaseFiles;
 import io.tenon.runtime.member.storage.Manifest;
@@ -17,8 +15,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -50,7 +46,7 @@ public final class MemberStore implements AutoCloseable {
         Optional<Manifest> manifest = manifest(folder);
         StorageEngine engine = StoreCopy.engine(manifest.map(Manifest::engine).orElse("bolt"), folder);
         return open(folder, (log, scratch) -> {
-            MemberFolder copy = new MemberFolder(scratch, folder.walElsewhere());
+            MemberFolder copy = new MemberFolder(scratch, folder.walElsewhere()).with(folder.keys());
             StoreCopy.member(folder, copy, engine);
             try {
                 return manifest.isPresent() ? takeOver(copy, log, engine).session() : ofEtcd(copy, log, engine, scratch.resolve("companions"));
@@ -127,10 +123,13 @@ public final class MemberStore implements AutoCloseable {
      * @param engine that keeps the data, or will
      */
     public static OfflineStore takeOver(MemberFolder folder, OfflineLog log, StorageEngine engine) throws IOException {
-        Map<String, String> flags = new HashMap<>(Map.of("data-dir", folder.root().toString(), "tenon-storage-engine", engine.id()));
-        folder.walElsewhere().ifPresent(wal -> flags.put("wal-dir", wal.toString()));
+        return takeOver(folder, folder.snap(), log, engine);
+    }
+
+    /** @param databases the folder of etcd's database, if that is not {@code member/snap} */
+    public static OfflineStore takeOver(MemberFolder folder, Path databases, OfflineLog log, StorageEngine engine) throws IOException {
         try {
-            return OfflineStore.open(Flags.parse(flags), log.inspected(), engine, new EtcdDatabase());
+            return OfflineStore.open(folder, databases, log.inspected(), engine);
         } catch (StartRefusedException refused) {
             throw new IOException(refused.getMessage(), refused);
         }

@@ -1,7 +1,9 @@
 package io.tenon.offline.store;
 
+import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.LogMark;
+import io.tenon.cluster.EtcdDatabase;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.runtime.member.folder.EngineOpener;
@@ -16,8 +18,10 @@ import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.StorageEngine;
-import io.tenon.spi.storage.export.DatabaseForm;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** The store of a data directory, opened as at a start, while no node runs. For tools: one thread, and calls block on the disk. */
@@ -34,17 +38,20 @@ public final class OfflineStore implements AutoCloseable {
      * Opens the engine that MANIFEST names. A directory of etcd is taken over first: the engine is filled from etcd's database, and MANIFEST
      * written.
      *
-     * @param config names the data directory, and with {@code --wal-dir} its log
-     * @param log    the log of this directory
-     * @param engine the one that MANIFEST names, or that is to keep the data from now on
+     * @param databases the folder of etcd's database
+     * @param log       the log of this directory
+     * @param engine    the one that MANIFEST names, or that is to keep the data from now on
      * @throws StartRefusedException no node could start on this directory; the message says why
      */
-    public static OfflineStore open(NodeConfig config, InspectedLog log, StorageEngine engine, DatabaseForm form) throws IOException, StartRefusedException {
+    static OfflineStore open(MemberFolder member, Path databases, InspectedLog log, StorageEngine engine) throws IOException, StartRefusedException {
+        Map<String, String> flags = new HashMap<>(Map.of("data-dir", member.root().toString(), "tenon-storage-engine", engine.id()));
+        member.walElsewhere().ifPresent(wal -> flags.put("wal-dir", wal.toString()));
+        NodeConfig config = Flags.parse(flags);
         DataDirectory data = DataDirectory.of(config);
         data.create();
-        EtcdDatabaseFiles databaseFiles = EtcdDatabaseFiles.in(data.snap());
-        databaseFiles.form(Optional.of(form));
-        EngineOpener folder = new EngineOpener(config, new LocalEngineDirectory(data), databaseFiles);
+        EtcdDatabaseFiles databaseFiles = EtcdDatabaseFiles.in(databases);
+        databaseFiles.form(Optional.of(new EtcdDatabase()));
+        EngineOpener folder = new EngineOpener(config, new LocalEngineDirectory(data, member.keys().keyring()), databaseFiles);
         boolean imports = folder.generations().directory().manifest().isEmpty();
         EngineSession session = folder.openFor(log, engine, Optional.empty()).session();
         if (imports && !engine.keepsEtcdDatabase() && databaseFiles.inherited(0).isEmpty()) {

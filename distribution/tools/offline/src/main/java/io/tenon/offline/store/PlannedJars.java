@@ -10,7 +10,6 @@ import io.tenon.runtime.plan.Installation;
 import io.tenon.runtime.plan.InvalidJarException;
 import io.tenon.runtime.plan.Inventory;
 import io.tenon.runtime.plan.Plan;
-import io.tenon.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -23,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.osgi.framework.Constants;
 
@@ -140,14 +140,19 @@ record PlannedJars(Path home, List<BundleJar> added, List<String> problems, Map<
         return added.stream().filter(jar -> jar.symbolicName().equals(ENGINE_BUNDLE + engine)).toList();
     }
 
-    /** The bundles of other authors that can see the contract of engines. An activator does not declare its services. */
-    List<BundleJar> possibleEngines() throws IOException {
+    /** True if the bundle has a component with this service. */
+    static boolean provides(BundleJar jar, Class<?> contract) {
+        return Pattern.compile("\\b" + Pattern.quote(contract.getName()) + "\\b").matcher(jar.manifest().header(Constants.PROVIDE_CAPABILITY)).find();
+    }
+
+    /** The bundles of other authors that can see a contract. An activator does not declare its services. */
+    List<BundleJar> possibleProviders(Class<?> contract) throws IOException {
         if (added.isEmpty()) {
             return added;
         }
         Installation installation = Installation.read(home);
         return added.stream().filter(jar -> installation.find(jar.symbolicName()).isEmpty())
-                .filter(jar -> jar.manifest().header(Constants.IMPORT_PACKAGE).contains(StorageEngine.class.getPackageName())
+                .filter(jar -> jar.manifest().header(Constants.IMPORT_PACKAGE).contains(contract.getPackageName())
                         || !jar.manifest().header(Constants.DYNAMICIMPORT_PACKAGE).isEmpty() || !jar.manifest().header(Constants.REQUIRE_BUNDLE).isEmpty())
                 .toList();
     }

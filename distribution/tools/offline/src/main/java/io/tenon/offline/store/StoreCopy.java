@@ -32,8 +32,8 @@ public final class StoreCopy {
     public static StorageEngine engine(String id, MemberFolder member) throws CommandException {
         StorageEngine engine = Engines.of(id, member);
         return !Engines.isShipped(engine) ? engine : switch (id) {
-            case "bolt" -> new BoltEngine(CopyOnWriteDisk::open);
-            case "mvstore" -> new MvStoreEngine(CopyOnWriteDisk::open);
+            case "bolt" -> new BoltEngine(file -> CopyOnWriteDisk.open(file, member.keys()));
+            case "mvstore" -> new MvStoreEngine(file -> CopyOnWriteDisk.open(file, member.keys()));
             default -> engine;
         };
     }

@@ -77,7 +77,8 @@ class DamagedStoreTest {
 
     private static void checkAllReadableRowsAreFound(LongPredicate isDamaged) throws IOException {
         List<Long> found = new ArrayList<>();
-        DamagedStore.Engine.read(new DamagedView(isDamaged), Bucket.KEY, new StoreFindings((bucket, key, value) -> found.add(RowKeys.uncheckedMain(key))));
+        DamagedStore.Engine.read(new DamagedView(isDamaged), Bucket.KEY, new StoreFindings((bucket, key, value) -> found.add(RowKeys.uncheckedMain(key))),
+                Optional.empty());
         assertEquals(LongStream.rangeClosed(1, LAST).filter(isDamaged.negate()).boxed().toList(), found);
     }
 
@@ -92,7 +93,7 @@ class DamagedStoreTest {
         TestSnapshots.withInterruptedCommit(folder);
         StoreFindings findings = new StoreFindings((_, _, _) -> { });
         try (EngineSession store = new MemoryEngine().open(folder.resolve("store"), Engines.OPTIONS)) {
-            new DamagedStore.Engine("store", store).read(findings);
+            new DamagedStore.Engine("store", store, Optional.empty()).read(findings);
         }
         assertEquals(List.of(), findings.losses());
     }
@@ -102,7 +103,7 @@ class DamagedStoreTest {
         TestSnapshots.withInterruptedCommit(folder);
         Path database = folder.resolve("rescued.db");
         try (EngineSession store = new MemoryEngine().open(folder.resolve("store"), Engines.OPTIONS)) {
-            new DamagedStore.Engine("store", store).writeTo(database, _ -> { });
+            new DamagedStore.Engine("store", store, Optional.empty()).writeTo(database, _ -> { });
         }
         assertHasOnlyWholeRevisions(database);
     }

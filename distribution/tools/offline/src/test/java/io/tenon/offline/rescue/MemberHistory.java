@@ -9,6 +9,7 @@ import io.tenon.api.config.Flags;
 import io.tenon.api.consensus.Consensus;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.mvcc.read.StoredKeyValue;
 import io.tenon.offline.UtilResult;
@@ -210,15 +211,24 @@ record MemberHistory(Path directory, List<Path> olderCopies, State truth, Map<St
 
     /** Starts a member whose log has small segments, and keeps few of them. */
     static OfflineMember start(Path directory, Map<String, String> flags) throws IOException {
+        return start(directory, flags, new Keyring());
+    }
+
+    static OfflineMember start(Path directory, Map<String, String> flags, Keyring keys) throws IOException {
         Map<String, String> all = new HashMap<>(flags);
         all.putAll(Map.of("data-dir", directory.toString(), "heartbeat-interval", "10", "election-timeout", "1000"));
-        return OfflineMember.start(Flags.parse(all), new SmallSegments(new WalStore()));
+        return OfflineMember.start(Flags.parse(all), new SmallSegments(new WalStore()), keys);
     }
 
     private record SmallSegments(LogStore log) implements LogStore {
 
         private static LogLocation small(LogLocation location) {
-            return new LogLocation(location.walDirectory(), location.snapshotDirectory(), SEGMENT_BYTES, true, new LogLocation.Retention(2, 1));
+            return new LogLocation(location.walDirectory(), location.snapshotDirectory(), SEGMENT_BYTES, true, new LogLocation.Retention(2, 1), location.keys());
+        }
+
+        @Override
+        public boolean supportsEncryption() {
+            return log.supportsEncryption();
         }
 
         @Override
@@ -292,7 +302,7 @@ record MemberHistory(Path directory, List<Path> olderCopies, State truth, Map<St
         }
     }
 
-    private static State stateOf(OfflineMember member) throws IOException {
+    static State stateOf(OfflineMember member) throws IOException {
         CompletableFuture<State> state = new CompletableFuture<>();
         member.parts().applyLoop().mustRun(() -> state.complete(State.of(member.parts().storage().rows()::scan)));
         return member.await(state);

@@ -48,7 +48,7 @@ class EncryptedSnapshotTest {
         assertEquals(UtilResult.of("snapshot", "status", plain, "--key-file", key).ok(), UtilResult.of("snapshot", "status", encrypted, "--key-file", key).ok());
         String hash = UtilResult.of("hashkv", plain).ok();
         assertEquals(hash, UtilResult.of("hashkv", encrypted, "--key-file", key).ok());
-        UtilResult.of("snapshot", "restore", encrypted, "--key-file", key, "--data-dir", folder.resolve("data")).ok();
+        UtilResult.of("snapshot", "restore", encrypted, "--key-file", key, "--data-dir", folder.resolve("data"), "--plain").ok();
         assertEquals(hash, UtilResult.of("hashkv", folder.resolve("data")).ok());
     }
 

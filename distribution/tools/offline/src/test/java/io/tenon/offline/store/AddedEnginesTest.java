@@ -19,6 +19,8 @@ import io.tenon.runtime.plan.BundleJar;
 import io.tenon.runtime.plan.ChoiceStore;
 import io.tenon.runtime.plan.Choices;
 import io.tenon.runtime.plan.Inventory;
+import io.tenon.spi.encryption.KeyProvider;
+import io.tenon.spi.encryption.MasterKey;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
@@ -31,11 +33,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -50,7 +54,7 @@ import org.slf4j.LoggerFactory;
 /** Commands on a data directory whose engine is in an added jar. The installation has the real Declarative Services. */
 @Tag("full")
 class AddedEnginesTest {
-    private static final String PACKAGES = "io.tenon.spi.storage,io.tenon.api.config,io.tenon.storage.memory";
+    private static final String PACKAGES = "io.tenon.spi.storage,io.tenon.spi.encryption,io.tenon.api.config,io.tenon.storage.memory";
     private static final String ACTIVATOR = "Bundle-Activator: " + Mine.class.getName();
     private static final String COMPONENT = "Service-Component: engine.xml";
     /** The property with the mistake that the engine makes. */
@@ -64,8 +68,8 @@ class AddedEnginesTest {
     private Path jar;
     private Path snapshot;
 
-    /** Keeps its rows in a subfolder, and writes at each opening to a file whose name a shipped engine uses too. */
-    public static final class Mine implements StorageEngine, BundleActivator {
+    /** Keeps its rows in a subfolder, and writes at each opening to a file whose name a shipped engine uses too. Also provides keys. */
+    public static final class Mine implements StorageEngine, KeyProvider, BundleActivator {
         @Override
         public String id() {
             return "my-own";
@@ -92,7 +96,18 @@ class AddedEnginesTest {
         }
 
         @Override
+        public String scheme() {
+            return "mine";
+        }
+
+        @Override
+        public MasterKey key(String name) {
+            return MasterKey.of(Arrays.copyOf(name.getBytes(UTF_8), 32));
+        }
+
+        @Override
         public void start(BundleContext context) {
+            context.registerService(KeyProvider.class, this, null);
             context.registerService(StorageEngine.class, this, null);
         }
 
@@ -191,6 +206,16 @@ class AddedEnginesTest {
         UtilResult.of("convert", data, "--to", "3.5").ok();
         Files.delete(jar);
         assertEquals(hash, UtilResult.of("hashkv", data).out());
+    }
+
+    @Test
+    void addedEngineIsEncryptedWithAProvidedKey() throws IOException {
+        Object[] restore = {"snapshot", "restore", snapshot, "--data-dir", data, "--encryption-key-file", "mine:first"};
+        assertRefused(UtilResult.of(restore), "the provider of the keys mine:NAME is missing");
+        deploy(ACTIVATOR);
+        assertEquals(0, UtilResult.of(Stream.concat(Stream.of(restore), Stream.of("--engine", "my-own")).toArray()).exit());
+        assertRefused(UtilResult.of("hashkv", data, "--encryption-key-file", "mine:second"), "last read from mine:first");
+        assertEquals(UtilResult.of("hashkv", snapshot).ok(), UtilResult.of("hashkv", data, "--encryption-key-file", "mine:first").out());
     }
 
     @Test

@@ -27,7 +27,7 @@ class CopyOnWriteDiskTest {
             byte[] content = bytes(random, MAX_BYTES);
             Path original = Files.write(folder.resolve("original" + round), content);
             try (StoreDisk copy = FileDisk.open(Files.write(folder.resolve("copy" + round), content));
-                 StoreDisk disk = CopyOnWriteDisk.open(Files.createSymbolicLink(folder.resolve("link" + round), original))) {
+                 StoreDisk disk = CopyOnWriteDisk.open(Files.createSymbolicLink(folder.resolve("link" + round), original), MemberKeys.PLAIN)) {
                 for (int step = 0; step < 20; step++) {
                     byte[] written = bytes(random, MAX_BYTES / 5);
                     int position = random.nextInt(MAX_BYTES);

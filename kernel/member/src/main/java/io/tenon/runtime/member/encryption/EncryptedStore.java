@@ -63,7 +63,8 @@ public final class EncryptedStore implements EngineSession {
         return "the engine " + engine.id() + " cannot be encrypted, because its store is etcd's own database file";
     }
 
-    private static Optional<DataKey> keyOf(EngineView view, Keyring keys) throws EngineException {
+    /** The key of the store that an engine's view shows, as {@link #around} selects it. */
+    public static Optional<DataKey> keyOf(EngineView view, Keyring keys) throws EngineException {
         Optional<byte[]> header = view.get(Bucket.META, EncryptedRows.HEADER);
         if (header.isEmpty()) {
             return keys.current().filter(_ -> isEmpty(view));
