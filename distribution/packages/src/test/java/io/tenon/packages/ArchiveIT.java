@@ -11,6 +11,7 @@ import io.tenon.servers.ServerAddresses;
 import io.tenon.servers.ServerProcess;
 import java.io.File;
 import java.io.IOException;
+import java.lang.module.ModuleFinder;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -65,6 +66,39 @@ class ArchiveIT {
         }
     }
 
+    /** jdeps does not see a module that only provides a service, as that of the file system for jars does. */
+    @Test
+    void commandsForAuthorsWorkWithTheRuntimeOfTheArchive() throws IOException {
+        Path work = Files.createDirectory(folder.resolve("author"));
+        Files.copy(Path.of("../tests/blackbox/src/test/resources/released/863b0cd7/notes.jar"), work.resolve("notes.jar"));
+        String said = withOnlyTheArchive(work, """
+                tenon bundle new api example
+                tenon bundle check notes.jar --timeout 900
+                keytool -genkeypair -keystore ops.p12 -storepass secret -alias ops -keyalg EC -dname CN=ops -validity 3650
+                keytool -exportcert -keystore ops.p12 -storepass secret -alias ops -rfc -file signers.pem
+                jarsigner -keystore ops.p12 -storepass secret notes.jar ops
+                jarsigner -verify notes.jar
+                """);
+        assertTrue(said.contains("PASSED: notes.jar") && said.contains("jar verified"), said);
+    }
+
+    /** The suites run in a JVM of their own, with JUnit and the framework of {@code tenon util}. */
+    @Test
+    @Tag("long")
+    void checkOfAnEngineWorksWithTheRuntimeOfTheArchive() {
+        withOnlyTheArchive(home, "tenon bundle check bundles/3-state/tenon-storage-memory-*.jar --timeout 900");
+    }
+
+    /** Runs a script in a folder. The build's JDK cannot stand in for a program that the archive lacks. */
+    private static String withOnlyTheArchive(Path directory, String script) {
+        return CommandResult.of("env", "--chdir", directory.toString(), "--unset", "TENON_JAVA_HOME", "bash", "-ec", """
+                archive=$1
+                tenon() { "$archive/bin/tenon" "$@"; }
+                keytool() { "$archive/runtime/bin/keytool" "$@"; }
+                jarsigner() { "$archive/runtime/bin/jarsigner" "$@"; }
+                """ + script, "bash", home.toString()).ok();
+    }
+
     /** jdeps sees what no test may happen to load. */
     @Test
     void runtimeHasTheModulesThatTheJarsUse() throws IOException {
@@ -73,6 +107,15 @@ class ArchiveIT {
         String release = Files.readString(home.resolve("runtime/release"));
         assertEquals(List.of("org.eclipse.jetty.util -> java.desktop"), CommandResult.of(command).ok().lines()
                 .filter(line -> line.matches(".* -> (java|jdk)\\..*") && !release.matches("(?s).*[\" ]" + line.replaceAll(".* ", "") + "[\" ].*")).toList());
+    }
+
+    /** Libraries of added bundles may use any part of Java SE. java.desktop, with its java.datatransfer, is left out for its size. */
+    @Test
+    void runtimeHasJavaSeWithoutTheDesktop() {
+        Set<String> missing = new TreeSet<>();
+        ModuleFinder.ofSystem().find("java.se").orElseThrow().descriptor().requires().forEach(module -> missing.add(module.name()));
+        CommandResult.of(home.resolve("runtime/bin/java").toString(), "--list-modules").ok().lines().forEach(line -> missing.remove(line.split("@")[0]));
+        assertEquals(Set.of("java.datatransfer", "java.desktop"), missing);
     }
 
     @Test
