@@ -1,5 +1,6 @@
 package io.tenon.blackbox.update;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -105,6 +106,15 @@ class BundleCheckIT {
     }
 
     @Test
+    void crashOfTheJvmIsShownAndItsReportIsKept() throws IOException {
+        CommandResult result = check(planted("start-crashes"), LONG_TIMEOUT);
+        assertOutcome(1, "the JVM has crashed:\n  SIGSEGV .*\n  C  \\[libc.*\n  j  com.example.planted.\\w+.readBadPointer.*Its report is " + scratch, result);
+        Path report = Path.of(result.output().replaceFirst("(?s).*Its report is ", "").strip());
+        assertTrue(new String(Files.readAllBytes(report), ISO_8859_1).contains("Problematic frame"));
+        Files.delete(report);
+    }
+
+    @Test
     void signalRemovesTheMemberAndItsFiles() throws Exception {
         Path output = folder.resolve("output");
         ProcessBuilder builder = ChildProcess.builder(command(planted("none"), LONG_TIMEOUT)).redirectErrorStream(true).redirectOutput(output.toFile());
@@ -161,6 +171,12 @@ class BundleCheckIT {
             """)
     void faultyServiceIsRejected(String mistake, String reason) throws IOException {
         assertRejected(reason, planted(mistake));
+    }
+
+    @Tag("long")
+    @Test
+    void acceptedLeakPassesWithANote() throws IOException {
+        assertOutcome(0, "accepted leak: the thread poller.*PASSED", check(planted("leaks-thread"), LONG_TIMEOUT, "--accept-leak=com.example.planted"));
     }
 
     @Tag("long")

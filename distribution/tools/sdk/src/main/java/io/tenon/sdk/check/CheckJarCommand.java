@@ -51,6 +51,10 @@ public final class CheckJarCommand implements Callable<Integer> {
             description = "For a backup target: a scratch location for its suite, which leaves objects there.")
     private String backupUrl;
 
+    @Option(names = "--accept-leak", paramLabel = "CODE", description = "Accept the threads that this package or class has started and does not end. "
+            + "\"" + LeakVerdict.CLASS_LOADER + "\" accepts class loaders that stay in memory. May be repeated.")
+    private List<String> acceptedLeaks = new ArrayList<>();
+
     @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "115",
             description = "Time limit of the check (default: ${DEFAULT-VALUE}). One step or test may take a third of it.")
     private int timeoutSeconds;
@@ -94,7 +98,7 @@ public final class CheckJarCommand implements Callable<Integer> {
             for (int index = 0; index < companions.size(); index++) {
                 installation.deploy(companions.get(index), "with-" + index + ".jar", Map.of());
             }
-            new CheckSteps(new CheckSteps.Subject(jar, prefix, backupUrl), installation, runner).run();
+            new CheckSteps(new CheckSteps.Subject(jar, prefix, backupUrl, acceptedLeaks), installation, runner).run();
         }
     }
 

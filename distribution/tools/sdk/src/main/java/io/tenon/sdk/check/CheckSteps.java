@@ -7,6 +7,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -25,7 +26,7 @@ final class CheckSteps {
     private final ScratchMember member;
 
     /** @param backupUrl empty if there is none */
-    record Subject(Path jar, String prefix, String backupUrl) {
+    record Subject(Path jar, String prefix, String backupUrl, List<String> acceptedLeaks) {
     }
 
     CheckSteps(Subject subject, ScratchInstallation installation, StepRunner runner) throws IOException {
@@ -40,8 +41,11 @@ final class CheckSteps {
             runner.supervise(this::runSteps, member::requireNoFault);
         } catch (IOException failure) {
             installation.requireNoExit();
+            installation.requireNoCrash();
             throw failure;
         }
+        // A suite may take a crash for its own kill.
+        installation.requireNoCrash();
     }
 
     private void runSteps() throws IOException, InterruptedException {
@@ -131,6 +135,7 @@ final class CheckSteps {
         Map<String, String> variables = Map.of(variable, value, "JDK_JAVA_OPTIONS", "\"@" + installation.resolve("conf/jvm.options") + "\"");
         Process suites = installation.start(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m", "-cp", classPath,
                 getClass().getPackageName() + ".ContractSuites"), log, builder -> builder.environment().putAll(variables));
+        List<String> output = new ArrayList<>();
         try (BufferedReader report = suites.inputReader(UTF_8)) {
             for (String line = report.readLine(); line != null; line = report.readLine()) {
                 String text = line.substring(line.indexOf(' ') + 1);
@@ -142,12 +147,17 @@ final class CheckSteps {
                     throw new RejectedJarException(text.replace("\t", "\n  "));
                 } else if (line.equals("passed")) {
                     return;
+                } else {
+                    // The JVM and native libraries do not write through System.out.
+                    output.add(line);
+                    output.subList(0, Math.max(0, output.size() - MAX_SHOWN_LINES)).clear();
                 }
             }
         }
         int exitCode = suites.waitFor();
-        List<String> lines = new String(Files.readAllBytes(log), UTF_8).lines().toList();
-        throw new RejectedJarException("the process of the suites has ended with the exit code " + exitCode + ":\n"
+        List<String> lines = Stream.concat(new String(Files.readAllBytes(log), UTF_8).lines(), output.stream())
+                .filter(line -> !line.contains("Picked up JDK_JAVA_OPTIONS")).toList();
+        throw new RejectedJarException("the process of the suites has ended with " + ScratchInstallation.describeExit(exitCode) + ":\n"
                 + String.join("\n", lines.subList(Math.max(0, lines.size() - MAX_SHOWN_LINES), lines.size())));
     }
 
@@ -170,16 +180,10 @@ final class CheckSteps {
         }
     }
 
-    /** The JDK and libraries may keep their first or their last user. Only a leak that grows with each update is the bundle's mistake. */
     private void findLeaks() throws RejectedJarException {
         runner.begin("leaked threads and class loaders");
-        int kept = Integer.parseInt(linesOf(inspect("leaks"), "loaders").getFirst());
-        if (kept == COPIES) {
-            throw new RejectedJarException("the bundle leaks its class loader at each update. Look for a ThreadLocal, a shutdown hook, a virtual thread, "
-                    + "or a registration with the JDK, such as that of a JDBC driver");
-        }
-        if (kept > 0) {
-            runner.note("class loaders still in memory: " + kept + " of " + COPIES);
-        }
+        String leaks = inspect("leaks");
+        new LeakVerdict(subject.acceptedLeaks(), COPIES).judge(linesOf(leaks, "thread"), Integer.parseInt(linesOf(leaks, "loaders").getFirst()))
+                .forEach(runner::note);
     }
 }

@@ -144,7 +144,7 @@ public final class MemberInspector implements BundleActivator {
         loaders.add(new WeakReference<>(wiring.getClassLoader()));
     }
 
-    /** After the removal: a "mistake" for each leaked thread, and the number of "loaders" that stay in memory. */
+    /** After the removal: a line for each leaked "thread", with its starter and its name, and the number of "loaders" that stay in memory. */
     public synchronized String leaks() throws IOException, InterruptedException {
         Map<Long, String> starters = starters();
         long endNanos = System.nanoTime() + LEAK_TIMEOUT.toNanos();
@@ -162,7 +162,7 @@ public final class MemberInspector implements BundleActivator {
     private static String leakedThreads(Map<Long, String> starters) {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> starters.containsKey(thread.threadId()) && !SHARED_THREAD.matcher(thread.getClass().getName() + thread.getName()).find())
-                .map(thread -> "mistake the bundle has leaked the thread " + thread.getName() + ", which " + starters.get(thread.threadId()) + " started\n")
+                .map(thread -> "thread " + starters.get(thread.threadId()) + " " + thread.getName() + "\n")
                 .distinct().sorted().collect(Collectors.joining());
     }
 

@@ -30,11 +30,15 @@ final class ScratchInstallation implements AutoCloseable {
     /** For processes that live a minute. Soft references end at the next collection, so that a cache does not look like a leaked class loader. */
     private static final String JVM_OPTIONS = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:SoftRefLRUPolicyMSPerMB=0 "
             + "-XX:+UseCompactObjectHeaders -Xlog:disable -Djdk.reflect.useNativeAccessorOnly=true "
+            + "-XX:-CreateCoredumpOnCrash \"-XX:ErrorFile=%1$s/crashes/hs_err_%%p.log\" "
             + "-XX:+ExitOnOutOfMemoryError --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Djava.locale.providers=SPI "
             + "-Dio.netty.jfr.enabled=false \"-Djava.io.tmpdir=%1$s/tmp\" \"-Dtenon.home=%1$s\" \"-Djava.library.path=%1$s/lib/native:%1$s/lib/native/%2$s\"";
     /** The path of the shell's socket has a limit. */
     private static final int MAX_TEMP_PATH_BYTES = 60;
     private static final long KILL_TIMEOUT_SECONDS = 2;
+    /** The exit code of a process that a signal has ended is this plus the number of the signal. */
+    private static final int SIGNAL_EXIT_BASE = 128;
+    private static final Map<Integer, String> SIGNALS = Map.of(6, "SIGABRT", 9, "SIGKILL", 11, "SIGSEGV");
 
     private final Path home;
     private final Map<String, String> variables;
@@ -58,7 +62,7 @@ final class ScratchInstallation implements AutoCloseable {
         for (String shared : SHARED) {
             Files.createSymbolicLink(home.resolve(shared), original.resolve(shared));
         }
-        for (String own : List.of("bin", "conf", "deploy", "tmp")) {
+        for (String own : List.of("bin", "conf", "crashes", "deploy", "tmp")) {
             Files.createDirectory(home.resolve(own), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         }
         for (String copied : List.of("bin/tenon", "conf/profiles.conf")) {
@@ -111,6 +115,19 @@ final class ScratchInstallation implements AutoCloseable {
         if (isExiting) {
             throw new IOException("it was interrupted");
         }
+    }
+
+    /** @throws RejectedJarException one of its JVMs has crashed; a copy of the report stays beside this installation */
+    void requireNoCrash() throws IOException {
+        Optional<CrashReport> crash = CrashReport.first(resolve("crashes"));
+        if (crash.isPresent()) {
+            throw new RejectedJarException(crash.get().keepIn(home.getParent()).summary());
+        }
+    }
+
+    /** Names the signal too, because a JVM writes no report if a library calls {@code abort}. */
+    static String describeExit(int code) {
+        return "the exit code " + code + Optional.ofNullable(SIGNALS.get(code - SIGNAL_EXIT_BASE)).map(signal -> " (" + signal + ")").orElse("");
     }
 
     @Override

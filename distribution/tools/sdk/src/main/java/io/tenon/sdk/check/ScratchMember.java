@@ -212,7 +212,8 @@ final class ScratchMember {
             lastEntries.subList(0, Math.max(0, lastEntries.size() - MAX_SHOWN_LINES)).clear();
         }
         if (ended.isPresent()) {
-            throw new RejectedJarException("the member has ended with the exit code " + ended.get().exitValue() + ":\n" + String.join("\n", lastEntries));
+            throw new RejectedJarException("the member has ended with " + ScratchInstallation.describeExit(ended.get().exitValue()) + ":\n"
+                    + String.join("\n", lastEntries));
         }
     }
 

@@ -19,6 +19,10 @@ import io.tenon.wire.etcdserverpb.PutRequest;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Hashtable;
@@ -45,6 +49,7 @@ public final class PlantedServices implements BundleActivator, CallFilter {
             case "start-throws" -> throw new IllegalStateException("no configuration file");
             case "start-hangs" -> new Semaphore(0).acquireUninterruptibly();
             case "start-exits" -> Runtime.getRuntime().halt(7);
+            case "start-crashes" -> readBadPointer();
             case "leaks-thread" -> Thread.ofPlatform().name("poller").start(() -> new Semaphore(0).acquireUninterruptibly());
             case "leaks-hook" -> Runtime.getRuntime().addShutdownHook(new Thread(this::name));
             case "keeps-lock-file" -> Files.createFile(Path.of("planted.lock"));
@@ -67,6 +72,16 @@ public final class PlantedServices implements BundleActivator, CallFilter {
         Files.deleteIfExists(Path.of("planted.lock"));
         if (!has("leaks-executor")) {
             executor.close();
+        }
+    }
+
+    private static void readBadPointer() {
+        Linker linker = Linker.nativeLinker();
+        try {
+            linker.downcallHandle(linker.defaultLookup().findOrThrow("strlen"), FunctionDescriptor.of(ValueLayout.JAVA_LONG, ValueLayout.ADDRESS))
+                    .invoke(MemorySegment.ofAddress(8));
+        } catch (Throwable failure) {
+            throw new IllegalStateException(failure);
         }
     }
 
