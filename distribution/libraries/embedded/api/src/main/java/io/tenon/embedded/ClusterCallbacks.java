@@ -1,6 +1,7 @@
 package io.tenon.embedded;
 
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -149,6 +150,9 @@ abstract class ClusterCallbacks implements TestInstancePreConstructCallback, Bef
 
         private static TenonBuilder builder(TenonTest settings) {
             TenonBuilder builder = (settings.inThisJvm() ? Tenon.inThisJvm() : Tenon.builder()).members(settings.members()).flags(settings.flags());
+            for (String jar : settings.bundles()) {
+                builder.bundles(Path.of(jar));
+            }
             for (String user : settings.users()) {
                 String[] parts = user.split(":", 2);
                 builder.user(parts[0], parts.length == 2 ? parts[1] : "");

@@ -151,6 +151,21 @@ public final class TenonBuilder {
     }
 
     /**
+     * Deploys bundles on every member, as the folder {@code deploy} of a server does. {@link #flags} then accepts the flags that they declare. The start fails
+     * if a member refuses a jar, or cannot start it.
+     *
+     * @param jars read when the cluster starts
+     * @return this
+     */
+    public TenonBuilder bundles(Path... jars) {
+        for (Path jar : jars) {
+            // The host needs them first, to know their flags.
+            settings.add(0, "bundle=" + jar.toAbsolutePath().normalize());
+        }
+        return this;
+    }
+
+    /**
      * Starts with the clock paused, so that only {@link TenonClock#advance} moves it.
      *
      * @return this

@@ -76,6 +76,13 @@ public @interface TenonTest {
     String[] flags() default {};
 
     /**
+     * See {@link TenonBuilder#bundles}.
+     *
+     * @return paths of jars, such as {@code target/notes.jar}; relative ones begin at the working directory
+     */
+    String[] bundles() default {};
+
+    /**
      * See {@link TenonBuilder#inThisJvm()}.
      *
      * @return true to run the members in the JVM of the tests

@@ -9,16 +9,21 @@ import java.io.UncheckedIOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
 /** The flags that the server's bundles declare. They are read from the jars, because those of the tools are not on the class path. Thread-safe. */
 final class BundleDeclarations {
     private final Map<Path, BundleFlags> byJar = new LinkedHashMap<>();
+    /** Those of the bundles that clusters have added, by name. They stay, because all clusters of a process share one table of flags. */
+    private final Map<String, BundleFlags> added = new LinkedHashMap<>();
 
     private BundleDeclarations(Path home) throws IOException {
         try (Stream<Path> files = Files.walk(home.resolve("bundles"), 2)) {
@@ -38,6 +43,27 @@ final class BundleDeclarations {
             return declarations;
         } catch (IOException unreadable) {
             throw new UncheckedIOException("cannot read the bundles in " + home, unreadable);
+        }
+    }
+
+    /**
+     * Makes the flags of added jars flags of this process too.
+     *
+     * @throws IllegalArgumentException a jar cannot be read, or declares a flag of another bundle
+     */
+    synchronized void add(List<Path> jars) {
+        for (Path jar : jars) {
+            Map<String, BundleFlags> next = new LinkedHashMap<>(added);
+            try (JarFile content = new JarFile(jar.toFile())) {
+                Attributes headers = content.getManifest() == null ? new Attributes() : content.getManifest().getMainAttributes();
+                BundleFlags.read(BundleName.of(headers::getValue, jar.toString()).text(), content).ifPresent(flags -> next.put(flags.bundle(), flags));
+            } catch (NoSuchFileException missing) {
+                throw new IllegalArgumentException("there is no bundle " + jar + "; a test of a project's own jar has to run after the jar is packed", missing);
+            } catch (IOException unreadable) {
+                throw new IllegalArgumentException(jar + " cannot be read as a jar: " + unreadable.getMessage(), unreadable);
+            }
+            DeclaredFlags.replace(Stream.concat(byJar.values().stream(), next.values().stream()).toList());
+            added.putAll(next);
         }
     }
 

@@ -51,7 +51,7 @@ public final class ClusterHost implements Function<List<String>, List<String>> {
     public List<String> apply(List<String> words) {
         try {
             if (words.getFirst().equals("start")) {
-                return start(words.get(1), ClusterSettings.parse(words.subList(2, words.size())));
+                return start(words.get(1), words.subList(2, words.size()));
             }
             Optional<HostedCluster> open = Optional.ofNullable(clusters.get(words.get(1)));
             if (words.getFirst().equals("close")) {
@@ -75,8 +75,11 @@ public final class ClusterHost implements Function<List<String>, List<String>> {
         }
     }
 
-    private List<String> start(String name, ClusterSettings settings) throws IOException, BundleException, InterruptedException {
-        var cluster = new HostedCluster(home, declarations, settings);
+    /** @param words {@code bundle=PATH} for each added jar, and then those of {@link ClusterSettings#parse} */
+    private List<String> start(String name, List<String> words) throws IOException, BundleException, InterruptedException {
+        List<Path> added = words.stream().takeWhile(word -> word.startsWith("bundle=")).map(word -> Path.of(word.split("=", 2)[1])).toList();
+        declarations.add(added);
+        var cluster = new HostedCluster(home, declarations, ClusterSettings.parse(words.subList(added.size(), words.size())), added);
         clusters.put(name, cluster);
         try {
             synchronized (cluster) {

@@ -6,6 +6,8 @@ import io.tenon.api.cluster.Cluster;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.consensus.ConsensusStatus;
+import io.tenon.api.deploy.DeployedFile;
+import io.tenon.api.deploy.Deployments;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.proposal.Proposals;
@@ -21,6 +23,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,6 +56,7 @@ final class HostedCluster implements AutoCloseable {
     private static final long ANSWER_MILLIS = 2_000;
 
     private final ClusterSettings settings;
+    private final List<Path> addedJars;
     private final ScratchFolder scratch;
     private final List<ClientPort> ports = new ArrayList<>();
     private final List<HostedMember> members = new CopyOnWriteArrayList<>();
@@ -62,8 +66,9 @@ final class HostedCluster implements AutoCloseable {
     private Optional<ClientAuthority> authority = Optional.empty();
     private volatile boolean closing;
 
-    HostedCluster(Path home, BundleDeclarations declarations, ClusterSettings settings) throws IOException {
+    HostedCluster(Path home, BundleDeclarations declarations, ClusterSettings settings, List<Path> addedJars) throws IOException {
         this.settings = settings;
+        this.addedJars = addedJars;
         scratch = new ScratchFolder(settings.temporaryRoot());
         int topLevel = settings.directory().isPresent() ? NodeFramework.TOOLS_LEVEL : NodeFramework.NODE_LEVEL;
         around = new HostedMember.Surroundings(home, declarations, scratch.path(), topLevel, new ControlledClock(), new ElectionClock(),
@@ -85,11 +90,13 @@ final class HostedCluster implements AutoCloseable {
             members.add(new HostedMember(number, config(number), ports.getLast()));
         }
         requireSameMembers();
+        copyAddedJars();
         for (HostedMember member : members) {
             member.launch(around);
         }
         scratch.removeAbandoned();
         content.addUsers(settle().orElseThrow(() -> new IllegalStateException("the members have stopped")));
+        requireAddedJars();
         List<String> answer = new ArrayList<>(List.of(scratch.path().toString(), settings.hasTls() ? writeCertificates().toString() : ""));
         members.forEach(member -> answer.addAll(List.of(member.config().name(), member.config().dataDirectory().toString(),
                 member.config().text("advertise-client-urls"), member.peerUrl().toString())));
@@ -113,10 +120,33 @@ final class HostedCluster implements AutoCloseable {
                 "advertise-client-urls", scheme + "://127.0.0.1:" + ports.getLast().number()));
         NodeConfig config = Flags.parse(flags);
         around.declarations().check(config);
-        if (!List.of("memory", "mvstore").contains(config.storage().engine())) {
+        if (addedJars.isEmpty() && !List.of("memory", "mvstore").contains(config.storage().engine())) {
             throw new IllegalArgumentException("an embedded server has the storage engines memory and mvstore, not " + config.storage().engine());
         }
         return config;
+    }
+
+    /** Members trust only a folder and files that no other user can write. Copies also keep a new build of a jar from updating a running cluster. */
+    private void copyAddedJars() throws IOException {
+        for (Path jar : addedJars) {
+            Files.createDirectories(around.deployFolder(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Path copy = around.deployFolder().resolve(jar.getFileName().toString().replaceFirst("(\\.jar)?$", ".jar"));
+            if (Files.exists(copy)) {
+                throw new IllegalArgumentException("two bundles have the file name " + copy.getFileName());
+            }
+            Files.setPosixFilePermissions(Files.copy(jar, copy), PosixFilePermissions.fromString("rw-------"));
+        }
+    }
+
+    /** A member would serve without a jar that has failed, and a test could then pass without its bundle. */
+    private void requireAddedJars() {
+        for (HostedMember member : addedJars.isEmpty() ? List.<HostedMember>of() : members) {
+            for (DeployedFile file : member.find(Deployments.class).map(Deployments::files).orElse(List.of())) {
+                if (file.state() == DeployedFile.State.REFUSED || file.state() == DeployedFile.State.FAILED) {
+                    throw new IllegalStateException("member " + member.number() + " does not run " + file.name() + ": " + file.text());
+                }
+            }
+        }
     }
 
     private static String peerUrl(int number) {
@@ -329,6 +359,7 @@ final class HostedCluster implements AutoCloseable {
         if (closing) {
             throw new IllegalStateException("the cluster is closed");
         }
+        requireAddedJars();
         for (HostedMember member : members) {
             if (member.hasEndedByItself()) {
                 member.cutOff();

@@ -23,6 +23,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Hashtable;
 import java.util.List;
@@ -78,6 +79,10 @@ final class HostedMember {
      */
     record Surroundings(Path home, BundleDeclarations declarations, Path scratch, int topLevel, ControlledClock clock, ElectionClock elections,
                         MemberNetwork network) {
+        /** Has the added jars; it exists only if there are some. */
+        Path deployFolder() {
+            return scratch.resolve("deploy");
+        }
     }
 
     HostedMember(int number, NodeConfig config, ClientPort port) {
@@ -193,8 +198,11 @@ final class HostedMember {
             var connector = new ClassPathConnector(new HashSet<>(jars.stream().filter(jar -> level(jar) <= NodeFramework.NODE_LEVEL).toList()));
             Path cache = around.scratch.resolve("felix-" + number);
             DurableFiles.deleteTree(cache);
-            Framework made = new NodeFramework(connector, () -> false)
-                    .create(config, Map.of("tenon.listener.threads", "1", "gosh.args", "--nointeractive --noshutdown"), cache);
+            Map<String, String> properties = new HashMap<>(Map.of("tenon.listener.threads", "1", "gosh.args", "--nointeractive --noshutdown"));
+            if (Files.exists(around.deployFolder())) {
+                properties.put("tenon.deploy.folder", around.deployFolder().toString());
+            }
+            Framework made = new NodeFramework(connector, () -> false).create(config, properties, cache);
             framework = Optional.of(made);
             running = true;
             register(made.getBundleContext(), around);
