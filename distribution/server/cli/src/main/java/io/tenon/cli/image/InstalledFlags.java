@@ -220,7 +220,7 @@ public final class InstalledFlags {
      * there, too. The installation's version would run then, so its check decides here.
      */
     private void check(BundleFlags flags, Path jar, NodeConfig config) throws IOException {
-        try (URLClassLoader classes = InstalledJars.loaderFor(jar)) {
+        try (URLClassLoader classes = new BundleClassLoader(jar)) {
             flags.check(config, classes::loadClass);
         } catch (BadFlagException refusal) {
             if (refusal.getCause() == null || !installed.deployed().contains(jar)) {

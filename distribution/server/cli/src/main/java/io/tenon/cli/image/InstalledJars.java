@@ -6,8 +6,6 @@ import io.tenon.api.deploy.TrustPolicy;
 import io.tenon.runtime.plan.Installation;
 import io.tenon.runtime.plan.Inventory;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,28 +73,5 @@ public record InstalledJars(List<Path> shipped, List<Path> deployed, Map<Path, S
 
     static List<Path> children(Path folder) throws IOException {
         return Files.isDirectory(folder) ? Installation.children(folder) : List.of();
-    }
-
-    /** A class loader that prefers the classes of the jar to those of the class path, which may have another version of its bundle. The caller closes it. */
-    public static URLClassLoader loaderFor(Path jar) throws IOException {
-        return new URLClassLoader(new URL[] {jar.toUri().toURL()}, InstalledJars.class.getClassLoader()) {
-            @Override
-            protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-                synchronized (getClassLoadingLock(name)) {
-                    Class<?> loaded = findLoadedClass(name);
-                    if (loaded != null) {
-                        return loaded;
-                    }
-                    boolean isContract = name.startsWith("io.tenon.api.") || name.startsWith("io.tenon.spi.");
-                    return isContract || findResource(name.replace('.', '/') + ".class") == null ? super.loadClass(name, resolve) : findClass(name);
-                }
-            }
-
-            @Override
-            public URL getResource(String name) {
-                URL own = findResource(name);
-                return own == null ? super.getResource(name) : own;
-            }
-        };
     }
 }

@@ -1,5 +1,6 @@
 package io.tenon.offline.added;
 
+import io.tenon.cli.image.BundleClassLoader;
 import io.tenon.cli.image.InstalledJars;
 import io.tenon.runtime.plan.BundleManifest;
 import java.io.IOException;
@@ -78,9 +79,9 @@ final class BundleJars {
     private ClassLoader loader(Path jar) {
         return loaders.computeIfAbsent(jar, _ -> {
             try {
-                return InstalledJars.loaderFor(jar);
-            } catch (IOException noUrl) {
-                throw new UncheckedIOException(noUrl);
+                return new BundleClassLoader(jar);
+            } catch (IOException unreadable) {
+                throw new UncheckedIOException(unreadable);
             }
         });
     }
