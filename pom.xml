@@ -29,6 +29,7 @@
     <module>distribution/tools/takeover</module>
     <module>distribution/tools/setup</module>
     <module>distribution/libraries/map-engine</module>
+    <module>distribution/tools/bnd-plugin</module>
     <module>distribution/tools/sdk</module>
     <module>distribution</module>
   </modules>

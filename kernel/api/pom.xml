@@ -133,6 +133,8 @@
               <include>io.tenon.spi.console.PageSource</include>
               <include>io.tenon.spi.election.ElectionOption</include>
               <include>io.tenon.spi.election.ElectionRule</include>
+              <include>io.tenon.spi.encryption.KeyProvider</include>
+              <include>io.tenon.spi.encryption.MasterKey</include>
               <include>io.tenon.spi.http.ClientKeys</include>
               <include>io.tenon.spi.http.HttpApi</include>
               <include>io.tenon.spi.kv.DeleteCheck</include>

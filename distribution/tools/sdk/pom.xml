@@ -31,7 +31,12 @@
       <groupId>io.tenon</groupId><artifactId>tenon-shell</artifactId><version>${project.version}</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.tenon</groupId><artifactId>tenon-cli</artifactId><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- Only copied into the image. -->
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-bnd-plugin</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-map-engine</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -49,7 +54,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/image/lib/sdk</outputDirectory>
               <!-- The rest is in the image already. -->
-              <includeArtifactIds>tenon-map-engine,tenon-testkit,tenon-servers,junit-jupiter-api,junit-jupiter-engine,junit-platform-commons,junit-platform-engine,junit-platform-launcher,opentest4j,apiguardian-api</includeArtifactIds>
+              <includeArtifactIds>tenon-bnd-plugin,tenon-map-engine,tenon-testkit,tenon-servers,junit-jupiter-api,junit-jupiter-engine,junit-platform-commons,junit-platform-engine,junit-platform-launcher,opentest4j,apiguardian-api</includeArtifactIds>
             </configuration>
           </execution>
         </executions>
@@ -65,6 +70,27 @@
             <configuration>
               <outputDirectory>${project.build.directory}/image/lib/sdk</outputDirectory>
               <classifier>image</classifier>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>image-repository</id>
+            <phase>package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <skip>false</skip>
+              <executable>${project.basedir}/write-repository</executable>
+              <arguments>
+                <argument>${project.build.directory}/image/lib/sdk/maven</argument>
+                <argument>${java.home}</argument>
+                <argument>${project.version}</argument>
+                <argument>${project.build.outputTimestamp}</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>

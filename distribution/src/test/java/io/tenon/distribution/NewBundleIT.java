@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
@@ -11,6 +12,7 @@ import io.tenon.servers.CommandResult;
 import io.tenon.servers.ServerAddresses;
 import io.tenon.servers.ServerProcess;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NewBundleIT {
     /** One name is a keyword of Java, and the others have hyphens. */
     private static final Map<String, String> NAMES = Map.of("storage", "my-store", "write-check", "my-check", "api", "public", "raft-option", "my-policy",
-            "command", "my-command");
+            "command", "my-command", "key-provider", "my-keys");
     private static final String TENON = ServerKind.image().resolve("bin/tenon").toString();
 
     private final List<ServerAddresses> addresses = List.of(ServerAddresses.loopback(), ServerAddresses.loopback());
@@ -60,6 +63,11 @@ class NewBundleIT {
     @Test
     void projectsBuildAndWorkInACluster() throws Exception {
         buildAll();
+        try (var jar = new JarFile(folder.resolve("my-keys/target/my-keys.jar").toFile());
+                var sources = new JarFile(folder.resolve("my-keys/target/dependency/tenon-api-sources.jar").toFile())) {
+            assertTrue(jar.stream().anyMatch(entry -> entry.getName().matches("lib/\\d+-picocli-.*")), "the library of the scope runtime is missing");
+            assertTrue(sources.stream().anyMatch(entry -> entry.getName().equals("io/tenon/spi/encryption/KeyProvider.java")), "the sources are missing");
+        }
         Path deploy = Files.setPosixFilePermissions(Files.createDirectory(folder.resolve("deploy")), PosixFilePermissions.fromString("rwxr-xr-x"));
         try (ServerProcess first = member(0); ServerProcess second = member(1)) {
             first.launch();
@@ -97,16 +105,43 @@ class NewBundleIT {
             Path jar = folder.resolve(name + "/target/" + name + ".jar");
             CommandResult.of(TENON, "bundle", "check", jar.toString(), "--prefix=/" + name + "/", "--timeout=900").ok();
         }
+        checkKeyProvider();
     }
 
-    /** One run of Maven builds all projects, which do not know of each other. */
+    /** The fake Vault has one version with a constant key, and one whose key changes. */
+    private void checkKeyProvider() throws IOException {
+        HttpServer vault = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0, "/v1/secret/data/tenon", exchange -> {
+            long key = exchange.getRequestURI().getQuery().equals("version=1") ? 1 : System.nanoTime();
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write("{\"data\": {\"data\": {\"key\": \"%064x\"}}}".formatted(key).getBytes(UTF_8));
+            exchange.close();
+        });
+        vault.start();
+        try {
+            Map<String, String> variables = Map.of("VAULT_ADDR", "http://127.0.0.1:" + vault.getAddress().getPort(), "VAULT_TOKEN", "token");
+            Map.of(1, "PASSED", 2, "gives another key each time").forEach((version, verdict) -> {
+                String said = CommandResult.of(List.of(TENON, "bundle", "check", folder.resolve("my-keys/target/my-keys.jar").toString(), "--timeout=900",
+                        "--key=my-keys:secret/tenon@" + version), variables, "").output();
+                assertTrue(said.contains(verdict), said);
+            });
+        } finally {
+            vault.stop(0);
+        }
+    }
+
+    /** One run of Maven builds all projects, which do not know of each other. It also resolves the sources of the contracts, as an IDE does. */
     private void buildAll() throws IOException {
         NAMES.forEach((kind, name) -> generate(kind, name).ok());
+        Path edited = folder.resolve("my-keys/pom.xml");
+        Files.writeString(edited, Files.readString(edited).replace("<dependencies>", "<dependencies><dependency><groupId>info.picocli</groupId>"
+                + "<artifactId>picocli</artifactId><version>4.7.7</version><scope>runtime</scope></dependency>"));
         Path pom = Files.writeString(folder.resolve("pom.xml"), "<project><modelVersion>4.0.0</modelVersion><groupId>test</groupId><artifactId>all</artifactId>"
                 + "<version>1</version><packaging>pom</packaging><modules>"
                 + NAMES.values().stream().map(name -> "<module>" + name + "</module>").collect(Collectors.joining()) + "</modules></project>");
         CommandResult built = CommandResult.of(List.of(System.getProperty("tenon.maven"), "--batch-mode", "--file", pom.toString(), "-DfailIfNoTests",
-                "-Dmaven.repo.local=" + System.getProperty("tenon.repository"), "package"),
+                "-Dmaven.repo.local=" + System.getProperty("tenon.repository"), "package",
+                "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies", "-DincludeGroupIds=io.tenon", "-Dclassifier=sources",
+                "-Dmdep.stripVersion"),
                 Map.of("JAVA_HOME", System.getProperty("java.home"), "JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1"), "");
         assertEquals(0, built.exitCode(), built.output());
     }

@@ -146,7 +146,8 @@ class ArchiveIT {
 
     private static List<Path> jars() throws IOException {
         try (Stream<Path> files = Files.walk(home)) {
-            return files.filter(file -> file.toString().endsWith(".jar") && !file.startsWith(home.resolve("runtime"))).toList();
+            return files.filter(file -> file.toString().endsWith(".jar") && !file.startsWith(home.resolve("runtime"))
+                    && !file.startsWith(home.resolve("lib/sdk/maven"))).toList();
         }
     }
 

@@ -128,7 +128,7 @@ class BuiltBundlesIT {
         try (Stream<Path> files = Files.walk(server)) {
             // The testkit and JUnit are there for "tenon bundle", and are on no class path of a node.
             jars = files.filter(file -> file.toString().endsWith(".jar")
-                    && !server.relativize(file).toString().matches("lib/sdk/(tenon-testkit|junit|opentest4j)-.*")).toList();
+                    && !server.relativize(file).toString().matches("lib/sdk/(maven/.*/)?(tenon-testkit|junit|opentest4j)-.*")).toList();
         }
         assertTrue(jars.stream().anyMatch(jar -> jar.getFileName().toString().startsWith("tenon-bench-")), "tenon-bench is not among " + jars);
         var found = new ArrayList<String>();

@@ -25,11 +25,12 @@ import picocli.CommandLine.Spec;
 /** Fills the templates, in which {@code __word__} stands for a value. A kind is a folder of templates, and shares the outer parts of its build files. */
 @Command(name = "new", description = "Writes a Maven project for a bundle into the new folder NAME. It builds, tests and deploys as it is.",
         footerHeading = "%nKinds:%n", footer = {
-            "  storage      a storage engine on SQLite",
-            "  write-check  refuses values that do not match the JSON Schema of their prefix",
-            "  api          a REST API for the keys of a prefix",
-            "  raft-option  keeps leadership on the members that a key names",
-            "  command      a shell command that sums up the keys below a prefix"})
+            "  storage       a storage engine on SQLite",
+            "  write-check   refuses values that do not match the JSON Schema of their prefix",
+            "  api           a REST API for the keys of a prefix",
+            "  raft-option   keeps leadership on the members that a key names",
+            "  command       a shell command that sums up the keys below a prefix",
+            "  key-provider  reads the key for encryption at rest from Vault"})
 final class NewProjectCommand implements Callable<Integer> {
     /** The sources, tests and resources of each kind. */
     private static final Map<String, List<String>> KINDS = Map.of(
@@ -37,7 +38,8 @@ final class NewProjectCommand implements Callable<Integer> {
             "write-check", List.of("SchemaCheck.java", "schemas.json", "SchemaCheckTest.java"),
             "api", List.of("RestApi.java", "RestApiTest.java"),
             "raft-option", List.of("PreferredLeaders.java", "LeaderPolicy.java", "LeaderPolicyTest.java"),
-            "command", List.of("PrefixUsage.java", "PrefixUsageTest.java"));
+            "command", List.of("PrefixUsage.java", "PrefixUsageTest.java"),
+            "key-provider", List.of("VaultKeys.java", "io.tenon.spi.encryption.KeyProvider", "VaultKeysTest.java"));
     private static final int MAX_NAME_LENGTH = 40;
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9]*(-[a-z0-9]+)*");
     private static final Pattern PLACEHOLDER = Pattern.compile("__([a-z]+)__");
@@ -69,8 +71,7 @@ final class NewProjectCommand implements Callable<Integer> {
             files.put(file, fill(text, values));
         }
         for (String file : KINDS.get(kind)) {
-            String root = file.endsWith("Test.java") ? "src/test/java/" : file.endsWith(".java") ? "src/main/java/" : "src/main/resources/";
-            files.put(root + values.get("package").replace('.', '/') + "/" + file, fill(template(kind + "/" + file).orElseThrow(), values));
+            files.put(folderOf(file, values.get("package")) + "/" + file, fill(template(kind + "/" + file).orElseThrow(), values));
         }
         for (Map.Entry<String, String> file : files.entrySet()) {
             Files.createDirectories(folder.resolve(file.getKey()).getParent());
@@ -86,6 +87,12 @@ final class NewProjectCommand implements Callable<Integer> {
         return 0;
     }
 
+    /** A file with the name of a contract lists its providers. */
+    private static String folderOf(String file, String javaPackage) {
+        String root = file.endsWith("Test.java") ? "src/test/java/" : file.endsWith(".java") ? "src/main/java/" : "src/main/resources/";
+        return root + (file.startsWith("io.tenon.") ? "META-INF/services" : javaPackage.replace('.', '/'));
+    }
+
     private void validate(String name, List<String> jars) throws IOException {
         if (!KINDS.containsKey(kind)) {
             throw new ParameterException(command.commandLine(), "There is no kind \"" + kind + "\"");
@@ -93,6 +100,9 @@ final class NewProjectCommand implements Callable<Integer> {
         if (name.length() > MAX_NAME_LENGTH || !NAME.matcher(name).matches()) {
             throw new ParameterException(command.commandLine(), "NAME has to begin with a letter, and consists of at most " + MAX_NAME_LENGTH
                     + " lower-case letters, digits and hyphens between them");
+        }
+        if (kind.equals("key-provider") && name.length() == 1) {
+            throw new ParameterException(command.commandLine(), "NAME is also the scheme of the keys, which needs two characters or more");
         }
         if (jars.stream().anyMatch(Pattern.compile("tenon-(storage-)?" + name + "-[0-9].*").asMatchPredicate())) {
             throw new IOException("the name " + name + " is taken by a part of Tenon; choose another one");

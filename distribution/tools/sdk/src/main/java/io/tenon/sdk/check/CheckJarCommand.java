@@ -51,6 +51,9 @@ public final class CheckJarCommand implements Callable<Integer> {
             description = "For a backup target: a scratch location for its suite, which leaves objects there.")
     private String backupUrl;
 
+    @Option(names = "--key", paramLabel = "SCHEME:NAME", defaultValue = "", description = "For a provider of keys: a scratch key that it has.")
+    private String key;
+
     @Option(names = "--accept-leak", paramLabel = "CODE", description = "Accept the threads that this package or class has started and does not end. "
             + "\"" + LeakVerdict.CLASS_LOADER + "\" accepts class loaders that stay in memory. May be repeated.")
     private List<String> acceptedLeaks = new ArrayList<>();
@@ -85,6 +88,9 @@ public final class CheckJarCommand implements Callable<Integer> {
                 throw new ParameterException(command.commandLine(), file + " is not a readable file");
             }
         }
+        if (!key.isEmpty() && !key.matches("[a-z0-9-]{2,}:.+")) {
+            throw new ParameterException(command.commandLine(), "--key has to be SCHEME:NAME; a scheme has two or more lower-case letters, digits or hyphens");
+        }
         if (timeoutSeconds <= 0) {
             throw new ParameterException(command.commandLine(), "--timeout has to be positive");
         }
@@ -98,7 +104,7 @@ public final class CheckJarCommand implements Callable<Integer> {
             for (int index = 0; index < companions.size(); index++) {
                 installation.deploy(companions.get(index), "with-" + index + ".jar", Map.of());
             }
-            new CheckSteps(new CheckSteps.Subject(jar, prefix, backupUrl, acceptedLeaks), installation, runner).run();
+            new CheckSteps(new CheckSteps.Subject(jar, prefix, backupUrl, key, acceptedLeaks), installation, runner).run();
         }
     }
 

@@ -25,8 +25,11 @@ final class CheckSteps {
     private final StepRunner runner;
     private final ScratchMember member;
 
-    /** @param backupUrl empty if there is none */
-    record Subject(Path jar, String prefix, String backupUrl, List<String> acceptedLeaks) {
+    /**
+     * @param backupUrl empty if there is none
+     * @param key       {@code SCHEME:NAME} of a key that the jar provides; empty if there is none
+     */
+    record Subject(Path jar, String prefix, String backupUrl, String key, List<String> acceptedLeaks) {
     }
 
     CheckSteps(Subject subject, ScratchInstallation installation, StepRunner runner) throws IOException {
@@ -120,6 +123,11 @@ final class CheckSteps {
             runner.note("not checked: BackupTargetContract, which needs --backup-url");
         } else if (services.contains("BackupTargetProvider")) {
             runSuites(ContractSuites.BACKUP_VARIABLE, subject.backupUrl());
+        }
+        if (!subject.key().isEmpty()) {
+            runSuites(ContractSuites.KEY_VARIABLE, subject.key());
+        } else if (services.contains("KeyProvider")) {
+            runner.note("not checked: the keys of the provider, which need --key");
         }
         if (services.contains("PeerTransport")) {
             runner.note("not checked: PeerTransportContract, which needs a subclass");

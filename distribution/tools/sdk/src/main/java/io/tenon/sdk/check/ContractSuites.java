@@ -3,9 +3,11 @@ package io.tenon.sdk.check;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.tenon.cli.image.BundleClassLoader;
 import io.tenon.offline.store.Engines;
 import io.tenon.spi.backup.BackupTarget;
 import io.tenon.spi.backup.BackupTargetProvider;
+import io.tenon.spi.encryption.KeyProvider;
 import io.tenon.spi.storage.EngineException;
 import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
@@ -19,13 +21,13 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,6 +50,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 public final class ContractSuites implements TestExecutionListener {
     static final String ENGINE_VARIABLE = "BUNDLE_CHECK_ENGINE";
     static final String BACKUP_VARIABLE = "BUNDLE_CHECK_BACKUP_URL";
+    static final String KEY_VARIABLE = "BUNDLE_CHECK_KEY";
 
     /** A correct engine may fail these. One copies files while they change, which no crash does, and the other expects uncompressed rows in known files. */
     private static final Pattern FORMAT_DEPENDENT = Pattern.compile("copiedFilesOpenAtTheLastFlushOrLater|storedScanFindsDamageBehindTheCache");
@@ -64,11 +67,13 @@ public final class ContractSuites implements TestExecutionListener {
     private ContractSuites() {
     }
 
-    /** @param arguments none; one of the two variables selects the service */
+    /** @param arguments none; one of the variables selects the service */
     public static void main(String[] arguments) {
         ContractSuites suites = new ContractSuites();
         System.setOut(System.err);
-        if (System.getenv(ENGINE_VARIABLE) == null) {
+        if (System.getenv(KEY_VARIABLE) != null) {
+            suites.askForKey(System.getenv(KEY_VARIABLE).split(":", 2));
+        } else if (System.getenv(ENGINE_VARIABLE) == null) {
             suites.run(TargetSuite.class);
         } else {
             try {
@@ -79,6 +84,26 @@ public final class ContractSuites implements TestExecutionListener {
             List.of(BasicSuite.class, StoredScanSuite.class, KillSuite.class, StressSuite.class).forEach(suites::run);
         }
         suites.end("passed");
+    }
+
+    /** @param reference the scheme and the name */
+    private void askForKey(String[] reference) {
+        try {
+            KeyProvider keys = provider(KeyProvider.class, KeyProvider::scheme, reference[0]);
+            if (!keys.key(reference[1]).id().equals(keys.key(reference[1]).id())) {
+                end("failed the name " + reference[1] + " gives another key each time, so a member could not read its data after a restart");
+            }
+        } catch (IOException | RuntimeException | LinkageError | ServiceConfigurationError failure) {
+            end("failed tenon util cannot get the key: " + failure.toString().replaceAll("\\s+", " "));
+        }
+    }
+
+    /** Creates a provider that the jar names in META-INF/services, as tenon util does. Its class loader lasts as long as the process. */
+    private static <T> T provider(Class<T> contract, Function<T, String> schemeOf, String scheme) throws IOException {
+        ClassLoader loader = new BundleClassLoader(Path.of(System.getProperty("tenon.home"), "deploy", MemberInspector.JAR_NAME));
+        return ServiceLoader.load(contract, loader).stream().filter(provider -> provider.type().getClassLoader() == loader).map(ServiceLoader.Provider::get)
+                .filter(provider -> schemeOf.apply(provider).equals(scheme)).findFirst()
+                .orElseThrow(() -> new IOException("META-INF/services of the jar names no new provider of the scheme " + scheme));
     }
 
     private void run(Class<?> type) {
@@ -203,15 +228,11 @@ public final class ContractSuites implements TestExecutionListener {
     }
 
     static final class TargetSuite extends BackupTargetContract {
-        /** Each test gets a new folder below the URL. The class loader lasts as long as the process. */
+        /** Each test gets a new folder below the URL. */
         @Override
         protected BackupTarget open() throws IOException {
             URI url = URI.create(System.getenv(BACKUP_VARIABLE).replaceFirst("/?(\\?|$)", "/" + UUID.randomUUID() + "$1"));
-            URL[] jar = {Path.of(System.getProperty("tenon.home"), "deploy", MemberInspector.JAR_NAME).toUri().toURL()};
-            ClassLoader loader = new URLClassLoader(jar, getClass().getClassLoader());
-            return ServiceLoader.load(BackupTargetProvider.class, loader).stream().filter(provider -> provider.type().getClassLoader() == loader)
-                    .map(ServiceLoader.Provider::get).filter(provider -> provider.scheme().equals(url.getScheme())).findFirst()
-                    .orElseThrow(() -> new IOException("META-INF/services of the jar names no new provider of the scheme " + url.getScheme())).open(url);
+            return provider(BackupTargetProvider.class, BackupTargetProvider::scheme, url.getScheme()).open(url);
         }
     }
 }
