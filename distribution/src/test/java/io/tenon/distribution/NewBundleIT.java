@@ -134,14 +134,14 @@ class NewBundleIT {
         NAMES.forEach((kind, name) -> generate(kind, name).ok());
         Path edited = folder.resolve("my-keys/pom.xml");
         Files.writeString(edited, Files.readString(edited).replace("<dependencies>", "<dependencies><dependency><groupId>info.picocli</groupId>"
-                + "<artifactId>picocli</artifactId><version>4.7.7</version><scope>runtime</scope></dependency>"));
+                + "<artifactId>picocli</artifactId><version>4.7.7</version><scope>runtime</scope></dependency>")
+                .replaceFirst("<executions>", "$0<execution><id>sources</id><goals><goal>copy-dependencies</goal></goals><configuration><classifier>sources"
+                        + "</classifier><includeGroupIds>io.tenon</includeGroupIds><stripVersion>true</stripVersion></configuration></execution>"));
         Path pom = Files.writeString(folder.resolve("pom.xml"), "<project><modelVersion>4.0.0</modelVersion><groupId>test</groupId><artifactId>all</artifactId>"
                 + "<version>1</version><packaging>pom</packaging><modules>"
                 + NAMES.values().stream().map(name -> "<module>" + name + "</module>").collect(Collectors.joining()) + "</modules></project>");
         CommandResult built = CommandResult.of(List.of(System.getProperty("tenon.maven"), "--batch-mode", "--file", pom.toString(), "-DfailIfNoTests",
-                "-Dmaven.repo.local=" + System.getProperty("tenon.repository"), "package",
-                "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies", "-DincludeGroupIds=io.tenon", "-Dclassifier=sources",
-                "-Dmdep.stripVersion"),
+                "-Dmaven.repo.local=" + System.getProperty("tenon.repository"), "package"),
                 Map.of("JAVA_HOME", System.getProperty("java.home"), "JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1"), "");
         assertEquals(0, built.exitCode(), built.output());
     }
