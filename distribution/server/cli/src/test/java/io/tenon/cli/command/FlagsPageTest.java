@@ -119,7 +119,8 @@ class FlagsPageTest {
     @Test
     void everyLiveFlagHasAReaderThatFollowsIt() {
         List<String> unread = Flags.names().stream().filter(FlagTable::isLive).filter(name -> DeclaredFlags.bundles().stream()
-                .noneMatch(bundle -> DeclaredFlags.reads(bundle.bundle(), name) || bundle.startingFlags().contains(name))).sorted().toList();
+                .noneMatch(bundle -> DeclaredFlags.reads(bundle.bundle(), name) || bundle.startingFlags().contains(name)))
+                .filter(name -> DeclaredFlags.switchedBy(name).isEmpty()).sorted().toList();
         assertEquals(List.of("backend-batch-interval", "backend-batch-limit", "enable-log-rotation", "log-format", "log-level", "log-outputs",
                 "log-rotation-config-json", "snapshot-catchup-entries", "snapshot-count", "warning-apply-duration"), unread, "the kernel follows only these");
     }

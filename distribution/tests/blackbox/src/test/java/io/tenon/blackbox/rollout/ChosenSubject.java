@@ -16,6 +16,7 @@ enum ChosenSubject {
     /** Empty for a setting. */
     final String bundle;
     final String defaultValue;
+    @SuppressWarnings("ImmutableEnumChecker") // The list cannot be changed.
     final List<String> choosable;
 
     ChosenSubject(String flag, String bundle, String defaultValue, String... choosable) {
