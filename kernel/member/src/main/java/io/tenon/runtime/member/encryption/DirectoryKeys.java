@@ -200,7 +200,8 @@ public final class DirectoryKeys {
         }
         String bundle = KeyFlags.declared().map(flags -> "the bundle " + flags.bundle()).orElse("a bundle for encryption");
         Encryption cipher = providers.first(Encryption.class)
-                .orElseThrow(() -> new MissingProviderException("a cipher", "the data directory needs " + bundle + ", which does not run"));
+                .orElseThrow(() -> new MissingProviderException("a cipher",
+                        "the data directory needs " + bundle + ", which does not run; add it to --tenon-bundles"));
         for (LogStore log : providers.all(LogStore.class)) {
             requireSupport(log);
         }

@@ -87,9 +87,14 @@ public final class KeyChange implements EncryptionStatus.Source, ProblemSource {
         return node.flatMap(parts -> host.providers().all(StorageEngine.class).stream().filter(one -> one.id().equals(parts.generations().engineId())).findFirst());
     }
 
-    /** Takes the flags that the next start will have, after they were saved. */
+    /** Takes the flags that the next start will have, after they were saved. Blocks on the disk. */
     public void followNextStart(NodeConfig next) {
         nextSource = KeyFlags.source(next);
+        try {
+            keys.settle(nextSource);
+        } catch (IOException unwritable) {
+            LOG.debug("the next step records the lasting key, or reports this failure", unwritable);
+        }
         wake();
     }
 
@@ -153,7 +158,6 @@ public final class KeyChange implements EncryptionStatus.Source, ProblemSource {
             problems.remove("copies");
             new FileRewrite(parts, host, activity -> progress = activity, () -> node.isEmpty() || keys.state().changes() != state.changes()).run();
             rewritten = state.changes();
-            keys.settle(nextSource);
         }
         // A directory that is plain again promises nothing about its copies.
         List<Path> copies = state.record().current().isKey() ? FileRewrite.copies(host.data()) : List.of();

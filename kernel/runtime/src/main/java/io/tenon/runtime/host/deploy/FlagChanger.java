@@ -109,7 +109,8 @@ record FlagChanger(Supervisor supervisor, PlanState state, LiveFlagRegistry live
             for (String flag : values.keySet().stream().filter(one -> !runs && !ran && DeclaredFlags.owner(one).equals(Optional.of(name))).toList()) {
                 // The flags ask for the protection, or it needs no flag. So a value that turns it off is accepted.
                 declaration(entry).filter(declared -> declared.startedBy(next).isPresent() || entry.jar().guards() && !declared.isOnDemand())
-                        .filter(_ -> changed.contains(flag) && entry.importance() == Importance.PROTECTION)
+                        .filter(declared -> changed.contains(flag) && (entry.importance() == Importance.PROTECTION
+                                || declared.setting(Setting.ENCRYPTS_WITH).isPresent()))
                         .ifPresent(_ -> refusals.add("--" + flag + " belongs to the bundle " + name + ", which is stopped; 'start " + name + "' starts it"));
                 if (DeclaredFlags.switchedBy(flag).isEmpty()) {
                     notes.add("--" + flag + " has no effect while the bundle " + name + " does not run (" + entry.reason().text() + ")");

@@ -54,7 +54,7 @@ public interface NodeHealth {
     /** Gives the values in force to the process's log, and to the parts of the member if it runs. Blocks until they have them. */
     void followFlags(Set<String> changed);
 
-    /** Tells the flags that the next start will have, after a command has saved its choices. Returns at once. */
+    /** Tells the flags that the next start will have, after a command has saved its choices. */
     default void followNextStart(NodeConfig next) {
     }
 
