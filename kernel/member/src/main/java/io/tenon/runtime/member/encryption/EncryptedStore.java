@@ -3,6 +3,7 @@ package io.tenon.runtime.member.encryption;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.encryption.Keyring;
 import io.tenon.api.encryption.MissingKeyException;
+import io.tenon.api.memory.HeapBudget;
 import io.tenon.runtime.member.storage.RowCursor;
 import io.tenon.spi.encryption.BrokenSealException;
 import io.tenon.spi.encryption.DataKey;
@@ -21,8 +22,12 @@ import java.util.function.UnaryOperator;
 
 /** A session of any engine whose rows are encrypted with one key (ADR 102). It has the threads and the guarantees of that engine's session. */
 public final class EncryptedStore implements EngineSession {
+    /** The plain rows get half of the heap's part for the cache, and the engine the other half. */
+    private static final long CACHE_BYTES = HeapBudget.ENGINE_CACHE.bytes() / 2;
+
     private final EngineSession stored;
     private final EncryptedRows rows;
+    private final OpenedRowCache cache = new OpenedRowCache(CACHE_BYTES);
     /** That of the last commit. */
     private volatile StoreHeader header;
     /** Owned by the thread that commits. */
@@ -36,7 +41,12 @@ public final class EncryptedStore implements EngineSession {
 
     /** Opens a store as {@link #around} sees it. */
     public static EngineSession open(StorageEngine engine, Path folder, EngineOptions options, Keyring keys) throws EngineException {
-        return around(engine, engine.open(folder, options), keys);
+        return around(engine, engine.open(folder, optionsOfEngine(options, keys)), keys);
+    }
+
+    /** The options for a store that may be encrypted. */
+    public static EngineOptions optionsOfEngine(EngineOptions options, Keyring keys) {
+        return keys.hasKeys() && options.cacheBytes() == 0 ? new EngineOptions(CACHE_BYTES, options.sync()) : options;
     }
 
     /**
@@ -122,7 +132,7 @@ public final class EncryptedStore implements EngineSession {
 
     @Override
     public EngineView view() {
-        return new EncryptedView(stored.view(), rows);
+        return new EncryptedView(stored.view(), rows, cache);
     }
 
     @Override

@@ -24,10 +24,12 @@ final class EncryptedView implements EngineView {
 
     private final EngineView stored;
     private final EncryptedRows rows;
+    private final OpenedRowCache cache;
     /** The engine orders these buckets by hashes. The state machines have all of these names in the heap anyway. */
     private final Map<Bucket, List<byte[]>> sortedNames = new ConcurrentHashMap<>();
 
-    EncryptedView(EngineView stored, EncryptedRows rows) {
+    EncryptedView(EngineView stored, EncryptedRows rows, OpenedRowCache cache) {
+        this.cache = cache;
         this.stored = stored;
         this.rows = rows;
     }
@@ -41,6 +43,8 @@ final class EncryptedView implements EngineView {
     public Optional<byte[]> get(Bucket bucket, byte[] key) {
         if (bucket == Bucket.TENON) {
             return Optional.ofNullable(tallies().get(key));
+        } else if (bucket == Bucket.KEY) {
+            return stored.get(bucket, key).map(value -> cache.open(rows, key, value));
         }
         byte[] storedKey = rows.storedKey(bucket, key);
         return stored.get(bucket, storedKey).filter(_ -> !EncryptedRows.isHeader(bucket, key)).map(value -> rows.open(bucket, storedKey, value).value());
@@ -69,10 +73,16 @@ final class EncryptedView implements EngineView {
 
     @Override
     public void scan(Bucket bucket, byte[] from, byte[] toExclusive, RowVisitor visitor) {
-        if (bucket != Bucket.TENON && !EncryptedRows.hasNames(bucket)) {
+        if (bucket == Bucket.KEY && from.length > 0 && toExclusive.length > 0) {
+            stored.scan(bucket, from, toExclusive, (key, value) -> visitor.row(key, cache.open(rows, key, value)));
+        } else if (bucket == Bucket.TENON || EncryptedRows.hasNames(bucket)) {
+            scanSorted(bucket, from, toExclusive, visitor);
+        } else {
             stored.scan(bucket, from, toExclusive, opening(bucket, visitor));
-            return;
         }
+    }
+
+    private void scanSorted(Bucket bucket, byte[] from, byte[] toExclusive, RowVisitor visitor) {
         List<byte[]> names = sortedNames.computeIfAbsent(bucket, this::sortNames);
         int first = Collections.binarySearch(names, from, Arrays::compareUnsigned);
         for (byte[] name : names.subList(first < 0 ? -first - 1 : first, names.size())) {

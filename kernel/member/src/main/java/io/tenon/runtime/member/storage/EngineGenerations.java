@@ -103,7 +103,7 @@ public final class EngineGenerations {
 
     /** Opens a store of any engine with the node's options. */
     public EngineSession open(StorageEngine with, Path folder) throws EngineException {
-        return withKey(with, folder, with.open(folder, options));
+        return withKey(with, folder, with.open(folder, EncryptedStore.optionsOfEngine(options, keys())));
     }
 
     /** As {@link #open(StorageEngine, Path)}, but never encrypted, for a test of the engine itself. */
@@ -132,7 +132,8 @@ public final class EngineGenerations {
         Optional<Path> database = directory.etcdDatabase();
         StorageEngine with = present();
         Path folder = directory.folder(manifest);
-        return database.isPresent() ? withKey(with, folder, with.openInUse(folder, database.get(), options)) : open(with, folder);
+        return database.isEmpty() ? open(with, folder)
+                : withKey(with, folder, with.openInUse(folder, database.get(), EncryptedStore.optionsOfEngine(options, keys())));
     }
 
     /**
