@@ -78,10 +78,6 @@ public record DnsResolver(String server, Duration firstTimeout, int attempts) {
         Hashtable<String, String> environment = new Hashtable<>(Map.of(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory",
                 Context.PROVIDER_URL, server, "com.sun.jndi.dns.timeout.initial", Long.toString(firstTimeout.toMillis()),
                 "com.sun.jndi.dns.timeout.retries", Integer.toString(attempts)));
-        Thread thread = Thread.currentThread();
-        ClassLoader callersLoader = thread.getContextClassLoader();
-        // The JDK looks for its DNS provider through this loader. That of a bundle does not find it.
-        thread.setContextClassLoader(ClassLoader.getPlatformClassLoader());
         try {
             var context = new InitialDirContext(environment);
             try {
@@ -99,8 +95,6 @@ public record DnsResolver(String server, Duration firstTimeout, int attempts) {
             }
         } catch (NamingException failure) {
             throw new IOException(failure.getMessage(), failure);
-        } finally {
-            thread.setContextClassLoader(callersLoader);
         }
     }
 

@@ -10,8 +10,6 @@ import io.tenon.tls.Admission.ReverseLookup;
 import io.tenon.tls.TlsSettings.Access;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -70,14 +68,9 @@ class AdmissionTest {
 
     @Test
     void everyReverseDnsNameIsTried() throws Exception {
-        ClassLoader before = Thread.currentThread().getContextClassLoader();
         List<byte[]> names = Stream.of("pod.default.invalid", "etcd-0.etcd.example.invalid").map(FakeDnsServer::name).toList();
-        try (var server = new FakeDnsServer(POINTER, _ -> names); var ofBundle = new URLClassLoader(new URL[0], null)) {
-            // Jetty's threads have the loader of a bundle, whose parent knows java.base alone.
-            Thread.currentThread().setContextClassLoader(ofBundle);
+        try (var server = new FakeDnsServer(POINTER, _ -> names)) {
             check(new ReverseLookup(folder.resolve("none"), "dns://127.0.0.1:" + server.port()), "127.0.0.15");
-        } finally {
-            Thread.currentThread().setContextClassLoader(before);
         }
     }
 }

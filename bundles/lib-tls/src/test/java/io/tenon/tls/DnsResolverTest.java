@@ -1,7 +1,6 @@
 package io.tenon.tls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.tenon.testkit.FakeDnsServer;
@@ -11,8 +10,6 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.SocketTimeoutException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -47,22 +44,6 @@ class DnsResolverTest {
         List<byte[]> names = List.of(FakeDnsServer.name("a.test"), FakeDnsServer.name("b.test"));
         try (var server = new FakeDnsServer(PTR, name -> name.equals(reverseName) ? names : List.of())) {
             assertEquals(List.of("a.test", "b.test"), resolver(server).names(InetAddress.ofLiteral(address)));
-        }
-    }
-
-    @Test
-    void callerKeepsItsClassLoaderAlsoAfterAFailure() throws IOException {
-        Thread thread = Thread.currentThread();
-        ClassLoader before = thread.getContextClassLoader();
-        try (var server = new FakeDnsServer(SRV, name -> name.equals(SERVICE) ? List.of(record("a.test", 7)) : List.of());
-                var ofBundle = new URLClassLoader(new URL[0], null)) {
-            thread.setContextClassLoader(ofBundle);
-            assertEquals(List.of(new Target("a.test", 7)), resolver(server).services(SERVICE));
-            assertSame(ofBundle, thread.getContextClassLoader());
-            assertThrows(IOException.class, () -> resolver(server).services("unknown.test"));
-            assertSame(ofBundle, thread.getContextClassLoader());
-        } finally {
-            thread.setContextClassLoader(before);
         }
     }
 

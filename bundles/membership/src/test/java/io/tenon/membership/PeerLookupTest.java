@@ -49,9 +49,7 @@ class PeerLookupTest {
         List<byte[]> records = new CopyOnWriteArrayList<>(List.of(target('b')));
         try (FakeDnsServer dns = new FakeDnsServer(SRV, _ -> records)) {
             PeerLookup lookup = new PeerLookup(new PeersChoice(new PeersChoice.Services("_peer._tcp.test"), 2, OWN), "dns://127.0.0.1:" + dns.port());
-            ClassLoader loader = Thread.currentThread().getContextClassLoader();
             assertEquals("it has 1 peers, and --tenon-cluster-size is 2", lookup.read().problem());
-            assertEquals(loader, Thread.currentThread().getContextClassLoader());
             records.add(target('a'));
             assertEquals(new PeerList(List.of("http://a.test:7", "http://b.test:7"), ""), lookup.read());
         }

@@ -178,8 +178,13 @@ public record BundleFlags(String bundle, List<Declared> flags, Map<Setting, Stri
             return;
         }
         String name = settings.get(Setting.CHECK);
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
         try {
-            classes.load(name).asSubclass(FlagCheck.class).getConstructor().newInstance().check(config);
+            Class<?> check = classes.load(name);
+            // The launcher runs a check without the framework, which sets this loader for all other calls.
+            thread.setContextClassLoader(check.getClassLoader());
+            check.asSubclass(FlagCheck.class).getConstructor().newInstance().check(config);
         } catch (BadFlagException refused) {
             throw new BadFlagException(refused.reason(), Secrets.message(String.valueOf(refused.getMessage()), config));
         } catch (ReflectiveOperationException | RuntimeException | Error failure) {
@@ -187,6 +192,8 @@ public record BundleFlags(String bundle, List<Declared> flags, Map<Setting, Stri
                     + Secrets.message(failure.toString(), config));
             refused.initCause(failure);
             throw refused;
+        } finally {
+            thread.setContextClassLoader(before);
         }
     }
 }

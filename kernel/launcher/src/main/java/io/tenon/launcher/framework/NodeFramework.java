@@ -4,6 +4,7 @@ import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -13,10 +14,12 @@ import org.apache.felix.framework.Logger;
 import org.apache.felix.framework.cache.BundleCache;
 import org.apache.felix.framework.util.FelixConstants;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.connect.ModuleConnector;
+import org.osgi.framework.hooks.weaving.WeavingHook;
 import org.osgi.framework.launch.Framework;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +48,13 @@ public record NodeFramework(ModuleConnector connector, BooleanSupplier isEnding)
         properties.putAll(frameworkProperties(cache));
         Framework framework = new FrameworkFactory().newFramework(withObjects(properties), connector);
         framework.init();
+        BundleContext context = framework.getBundleContext();
+        var contextLoaders = new ContextLoaders();
+        context.registerService(WeavingHook.class, contextLoaders, new Hashtable<>());
+        context.addBundleListener(contextLoaders);
+        if (ModuleLayer.boot().findModule("java.sql").isPresent()) {
+            context.addBundleListener(new JdbcDrivers());
+        }
         return framework;
     }
 
@@ -60,6 +70,9 @@ public record NodeFramework(ModuleConnector connector, BooleanSupplier isEnding)
                 BundleCache.CACHE_LOCKING_PROP, "false",
                 // A bundle with a class loader of its own never sees the class path.
                 FelixConstants.IMPLICIT_BOOT_DELEGATION_PROP, "false",
+                // A bundle sees all classes and service providers of the JDK without an import, as a library on a class path does.
+                Constants.FRAMEWORK_BUNDLE_PARENT, Constants.FRAMEWORK_BUNDLE_PARENT_EXT,
+                Constants.FRAMEWORK_BOOTDELEGATION, "javax.*,jdk.*,sun.*,com.sun.*,org.ietf.jgss,org.w3c.dom,org.w3c.dom.*,org.xml.sax,org.xml.sax.*",
                 // Using more threads takes longer than the work itself.
                 "felix.resolver.parallelism", "1",
                 "ds.loglevel", "warn");

@@ -127,7 +127,8 @@ final class EngineFramework {
         Map<BundleJar, Bundle> installed = new LinkedHashMap<>();
         for (BundleJar jar : added) {
             try (InputStream content = Files.newInputStream(jar.copy())) {
-                installed.put(jar, context.installBundle("added:" + jar.digest(), content));
+                // By this location, the framework gives the bundle its context class loader, as in a member.
+                installed.put(jar, context.installBundle("tenon-deploy:" + jar.digest(), content));
             } catch (IOException | BundleException refused) {
                 problems.accept(jar.copy() + " cannot be installed: " + refused.getMessage());
             }
