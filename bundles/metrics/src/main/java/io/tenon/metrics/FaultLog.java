@@ -7,11 +7,14 @@ import io.tenon.metrics.ThreadWatch.ThreadFault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +23,7 @@ final class FaultLog {
     private static final Logger LOG = LoggerFactory.getLogger(FaultLog.class);
     /** Each request of a client may cause the same fault. */
     private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final int MAX_LOGGED_PER_INTERVAL = 16;
     private static final int MAX_TEXT_CHARS = 300;
     private static final int MAX_SHOWN_FRAMES = 8;
     private static final Comparator<Series> ORDER = Comparator.comparing(Series::bundle).thenComparing(Series::kind);
@@ -38,24 +42,28 @@ final class FaultLog {
         }
     }
 
-    private record Recent(long count, String lastText, long loggedNanos) {
+    /** @param logged the origins of the faults that were logged in the interval that began at {@code sinceNanos} */
+    private record Recent(long count, String lastText, long sinceNanos, Set<String> logged) {
     }
 
     void add(String bundle, Kind kind, Throwable failure) {
         var series = new Series(bundle, kind);
-        if (count(series, oneLine(kind == Kind.EXCEPTION ? failure.toString() : String.valueOf(failure.getMessage())))) {
+        // Not the message, which may differ for each request.
+        String origin = failure.getClass().getName() + Stream.of(failure.getStackTrace()).limit(MAX_SHOWN_FRAMES).toList();
+        if (count(series, oneLine(kind == Kind.EXCEPTION ? failure.toString() : String.valueOf(failure.getMessage())), origin)) {
             LOG.error("an added bundle has a fault bundle={} kind={}", bundle, series.label(), failure);
         }
     }
 
     /** Returns whether the fault is to be logged. */
-    private synchronized boolean count(Series series, String text) {
+    private synchronized boolean count(Series series, String text, String origin) {
         totals.merge(series, 1L, Long::sum);
         long nowNanos = System.nanoTime();
-        Recent before = sinceBundleStart.getOrDefault(series, new Recent(0, "", nowNanos - LOG_INTERVAL_NANOS));
-        boolean isDue = nowNanos - before.loggedNanos >= LOG_INTERVAL_NANOS;
-        sinceBundleStart.put(series, new Recent(before.count + 1, text, isDue ? nowNanos : before.loggedNanos));
-        return isDue;
+        Recent before = sinceBundleStart.getOrDefault(series, new Recent(0, "", nowNanos, new HashSet<>()));
+        Recent now = nowNanos - before.sinceNanos >= LOG_INTERVAL_NANOS ? new Recent(before.count + 1, text, nowNanos, new HashSet<>())
+                : new Recent(before.count + 1, text, before.sinceNanos, before.logged);
+        sinceBundleStart.put(series, now);
+        return now.logged.size() < MAX_LOGGED_PER_INTERVAL && now.logged.add(origin);
     }
 
     /** Each of these is logged, because it takes seconds to confirm one. */

@@ -103,11 +103,10 @@ public final class MetricsHandler extends Handler.Abstract {
         } catch (ExecutionException | TimeoutException | RuntimeException | Error thrown) {
             // Its bundle may be stopping, or have a bug; the other sources are still shown.
             Throwable failure = thrown instanceof ExecutionException ? thrown.getCause() : thrown;
-            pace.pass(System.nanoTime()).ifPresent(leftOut -> LOG.warn("metrics of a source are left out source={} left-out={}",
-                    source.getClass().getName(), leftOut, failure));
             // A pause of the process causes a timeout, too. If the source really blocks, ThreadWatch reports that.
-            if (!(thrown instanceof TimeoutException)) {
-                BundleFaults.report(BundleFaults.Kind.EXCEPTION, source, failure);
+            if (thrown instanceof TimeoutException || !BundleFaults.report(BundleFaults.Kind.EXCEPTION, source, failure)) {
+                pace.pass(System.nanoTime()).ifPresent(leftOut -> LOG.warn("metrics of a source are left out source={} left-out={}",
+                        source.getClass().getName(), leftOut, failure));
             }
         }
     }

@@ -92,8 +92,9 @@ final class CheckCalls {
     }
 
     private void report(Bound<?> bound, BundleFaults.Kind kind, Throwable failure) {
-        BundleFaults.report(kind, bound.check(), failure);
-        pace.pass(System.nanoTime()).ifPresent(leftOut ->
-                LOG.error("a check of a request has failed bundle={} left-out={}", bound.provider().name(), leftOut, failure));
+        if (!BundleFaults.report(kind, bound.check(), failure)) {
+            pace.pass(System.nanoTime()).ifPresent(leftOut ->
+                    LOG.error("a check of a request has failed bundle={} left-out={}", bound.provider().name(), leftOut, failure));
+        }
     }
 }

@@ -96,8 +96,9 @@ final class HttpStreams {
             acceptor.accept(stream);
         } catch (RuntimeException | Error failure) {
             stream.close();
-            LOG.warn("the acceptor of a stream has failed protocol={}", protocol, failure);
-            BundleFaults.report(BundleFaults.Kind.EXCEPTION, acceptor, failure);
+            if (!BundleFaults.report(BundleFaults.Kind.EXCEPTION, acceptor, failure)) {
+                LOG.warn("the acceptor of a stream has failed protocol={}", protocol, failure);
+            }
         }
     }
 

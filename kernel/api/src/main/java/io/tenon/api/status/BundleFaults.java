@@ -6,7 +6,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Takes reports of mistakes in services, so that the log, the shell and a metric can name the added bundle that made them (ADR 91). The caller still handles
- * the failure, and logs it: a report has no effect if the code is Tenon's own, or if no recorder runs.
+ * the failure. It logs the failure unless the report has named a bundle, which does not happen if the code is Tenon's own, or if no recorder runs.
  *
  * <p>The methods are static, like those that find a logger, because their callers are the catch blocks of many bundles. They are thread-safe, wait for no other
  * bundle, and keep neither the service nor the failure.
@@ -20,7 +20,7 @@ public final class BundleFaults {
     /** Attributes faults to the added bundles of one member. Thread-safe. */
     public interface Recorder {
         /**
-         * Records a fault of an added bundle, and returns the bundle's name. The result is empty for any other fault.
+         * Records and logs a fault of an added bundle, and returns the bundle's name. The result is empty for any other fault.
          *
          * @param service the class of the faulty service; if it is empty, the stack of the failure decides
          */
@@ -46,9 +46,10 @@ public final class BundleFaults {
      *
      * @param service the bundle's own object, and not a slot or a wrapper
      * @param failure was thrown by the service, or is a new exception that describes the fault
+     * @return true if the fault is logged with the name of its bundle
      */
-    public static void report(Kind kind, Object service, Throwable failure) {
-        RECORDERS.forEach(recorder -> recorder.record(kind, Optional.of(service.getClass()), failure));
+    public static boolean report(Kind kind, Object service, Throwable failure) {
+        return !RECORDERS.stream().flatMap(recorder -> recorder.record(kind, Optional.of(service.getClass()), failure).stream()).toList().isEmpty();
     }
 
     /** Reports an exception of unknown origin. Returns a suffix for the caller's message: {@code " (in the bundle NAME)"}, or an empty string. */

@@ -91,8 +91,9 @@ final class GuardedFilter {
             method.accept(filter);
             return Result.RETURNED;
         } catch (Throwable bug) {
-            pace.pass(System.nanoTime()).ifPresent(leftOut -> LOG.error("call filter failed filter={} left-out={}", name, leftOut, bug));
-            BundleFaults.report(BundleFaults.Kind.EXCEPTION, filter, bug);
+            if (!BundleFaults.report(BundleFaults.Kind.EXCEPTION, filter, bug)) {
+                pace.pass(System.nanoTime()).ifPresent(leftOut -> LOG.error("call filter failed filter={} left-out={}", name, leftOut, bug));
+            }
             return Result.THREW;
         } finally {
             running.decrementAndGet();

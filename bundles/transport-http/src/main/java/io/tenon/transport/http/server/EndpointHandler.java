@@ -114,9 +114,10 @@ public final class EndpointHandler extends Handler.Abstract {
         try {
             endpoint.handle(request, Reply.of(once, refusal -> once.accept(PeerAnswer.text(UNAVAILABLE, refusal.text()))));
         } catch (RuntimeException | Error failure) {
-            pace.pass(System.nanoTime())
-                    .ifPresent(leftOut -> LOG.warn("a peer endpoint has failed endpoint={} left-out={}", endpoint.getClass().getName(), leftOut, failure));
-            BundleFaults.report(BundleFaults.Kind.EXCEPTION, endpoint, failure);
+            if (!BundleFaults.report(BundleFaults.Kind.EXCEPTION, endpoint, failure)) {
+                pace.pass(System.nanoTime())
+                        .ifPresent(leftOut -> LOG.warn("a peer endpoint has failed endpoint={} left-out={}", endpoint.getClass().getName(), leftOut, failure));
+            }
             if (answered.compareAndSet(false, true)) {
                 send.accept(PeerAnswer.text(INTERNAL_ERROR, "internal error"));
             }

@@ -11,13 +11,10 @@ import io.tenon.api.config.LogChoice;
 import io.tenon.api.config.LogChoice.Format;
 import io.tenon.api.config.LogRotation;
 import io.tenon.api.config.SharedFiles;
-import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -139,8 +136,8 @@ public final class LoggingSetup {
 
     /** Turns {@code System.out} and {@code System.err} into log lines from now on. */
     public static void replaceStandardStreams() {
-        System.setOut(new PrintStream(new LoggingOutputStream("stdout"), true, StandardCharsets.UTF_8));
-        System.setErr(new PrintStream(new LoggingOutputStream("stderr"), true, StandardCharsets.UTF_8));
+        System.setOut(new LoggingPrintStream(LoggerFactory.getLogger("stdout")));
+        System.setErr(new LoggingPrintStream(LoggerFactory.getLogger("stderr")));
     }
 
     /** Writes one line. */
@@ -256,38 +253,6 @@ public final class LoggingSetup {
         @Override
         public FilterReply decide(ILoggingEvent event) {
             return !isFatalOnly || LogEvent.isFatal(event) ? FilterReply.NEUTRAL : FilterReply.DENY;
-        }
-    }
-
-    /** Turns the standard output of libraries into log lines, so that each line stays one JSON object. Thread-safe. */
-    private static final class LoggingOutputStream extends OutputStream {
-
-        /** Longer lines are split. */
-        private static final int LINE_BYTES_MAX = 8192;
-
-        private final org.slf4j.Logger logger;
-        private final ByteArrayOutputStream line = new ByteArrayOutputStream();
-
-        private LoggingOutputStream(String name) {
-            logger = LoggerFactory.getLogger(name);
-        }
-
-        @Override
-        public void write(int each) {
-            String complete;
-            synchronized (line) {
-                if (each != '\n' && line.size() < LINE_BYTES_MAX) {
-                    if (each != '\r') {
-                        line.write(each);
-                    }
-                    return;
-                }
-                complete = line.toString(StandardCharsets.UTF_8);
-                line.reset();
-            }
-            if (!complete.isBlank()) {
-                logger.atWarn().log(complete);
-            }
         }
     }
 }

@@ -30,8 +30,9 @@ public final class ElectionOptions {
         try {
             values = new OptionStatus(option.name(), ordered(option.rules()), option.documentation());
         } catch (RuntimeException | Error broken) {
-            LOG.error("election option cannot be read and is left out class={}", option.getClass().getName(), broken);
-            BundleFaults.report(BundleFaults.Kind.EXCEPTION, option, broken);
+            if (!BundleFaults.report(BundleFaults.Kind.EXCEPTION, option, broken)) {
+                LOG.error("election option cannot be read and is left out class={}", option.getClass().getName(), broken);
+            }
             return;
         }
         change(option, List.of(new DeployedOption(option, values)));
