@@ -21,13 +21,14 @@ import io.tenon.api.status.BundleFaults;
 import io.tenon.grpc.call.NodeCalls;
 import io.tenon.grpc.port.KeptPorts;
 import io.tenon.grpc.port.WarmUp;
+import io.tenon.listener.added.AddedService;
+import io.tenon.listener.added.ApiLimits;
 import io.tenon.listener.grpc.CallCounts;
 import io.tenon.listener.grpc.ServiceRegistry;
 import io.tenon.listener.grpc.WaitingCalls;
 import io.tenon.listener.http.AddedHandler;
 import io.tenon.listener.http.GuardedHandler;
 import io.tenon.listener.http.HttpApiHandler;
-import io.tenon.listener.http.HttpApiLimits;
 import io.tenon.listener.http.HttpHandlers;
 import io.tenon.listener.http.HttpSettings;
 import io.tenon.listener.login.LoginInterceptor;
@@ -97,7 +98,7 @@ public final class Listener {
     private final ServiceRegistry services;
     private final HttpHandlers http;
     private final HealthChecks health;
-    private final HttpApiLimits apiLimits;
+    private final ApiLimits apiLimits;
     private final Map<ServiceReference<?>, Supplier<Handler>> handlers = new ConcurrentHashMap<>();
     private final CountDownLatch served = new CountDownLatch(1);
     private final Thread opener;
@@ -125,7 +126,7 @@ public final class Listener {
         this.http = new HttpHandlers(HttpSettings.of(config), requests);
         this.health = health;
         health.addTo(http);
-        this.apiLimits = new HttpApiLimits(() -> config.limits().maxRequestBytes(), requests);
+        this.apiLimits = new ApiLimits(() -> config.limits().maxRequestBytes(), requests);
         this.services = new ServiceRegistry(WaitingCalls.LONGEST_WAIT,
                 "extensive".equals(config.flags().get("metrics")) ? CallCounts.Detail.EXTENSIVE : CallCounts.Detail.BASIC);
         this.metrics = context.registerService(MetricSource.class, this::report, new Hashtable<>());
@@ -195,7 +196,7 @@ public final class Listener {
 
     private void report(MetricSink sink) {
         services.report(sink);
-        sink.counter("tenon_http_api_refused_total", "Requests that were refused because an added HTTP path had too many open ones.",
+        sink.counter("tenon_http_api_refused_total", "Requests that were refused because an added HTTP path or gRPC service had too many open ones.",
                 apiLimits.refused().sum());
         Optional.ofNullable(ports).ifPresent(open -> open.report(sink));
     }
@@ -256,7 +257,7 @@ public final class Listener {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void bindService(BindableService service, ServiceReference<BindableService> reference) {
-        services.addService(service, guarded(service.bindService(), reference));
+        services.addService(service, guarded(service, service.bindService(), reference));
     }
 
     void unbindService(BindableService service) {
@@ -265,11 +266,16 @@ public final class Listener {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void bindDefinition(ServerServiceDefinition definition, ServiceReference<ServerServiceDefinition> reference) {
-        services.addService(definition, guarded(definition, reference));
+        services.addService(definition, guarded(definition, definition, reference));
     }
 
-    private ServerServiceDefinition guarded(ServerServiceDefinition service, ServiceReference<?> reference) {
+    private ServerServiceDefinition guarded(Object source, ServerServiceDefinition definition, ServiceReference<?> reference) {
+        ServerServiceDefinition service = isAdded(reference) ? new AddedService(source, services, apiLimits).wrap(definition) : definition;
         return login(reference).map(login -> ServerInterceptors.intercept(service, new LoginInterceptor(login))).orElse(service);
+    }
+
+    private static boolean isAdded(ServiceReference<?> reference) {
+        return Optional.ofNullable(reference.getBundle()).map(Bundle::getLocation).filter(BundleFaults::isAdded).isPresent();
     }
 
     /** Empty for a service that is declared public. */
@@ -312,8 +318,7 @@ public final class Listener {
             policy = ReferencePolicy.DYNAMIC)
     void bindHandler(ServiceReference<Handler> reference) {
         Supplier<Handler> source = () -> context.getService(reference);
-        boolean isAdded = Optional.ofNullable(reference.getBundle()).map(Bundle::getLocation).filter(BundleFaults::isAdded).isPresent();
-        addPaths(reference, isAdded ? new AddedHandler(source, apiLimits) : source);
+        addPaths(reference, isAdded(reference) ? new AddedHandler(source, apiLimits) : source);
     }
 
     void unbindHandler(ServiceReference<Handler> reference) {

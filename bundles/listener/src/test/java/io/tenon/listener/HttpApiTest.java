@@ -13,9 +13,9 @@ import io.grpc.protobuf.ProtoUtils;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.api.status.BundleFaults;
 import io.tenon.grpc.call.CertificateName;
+import io.tenon.listener.added.ApiLimits;
 import io.tenon.listener.http.AddedHandler;
 import io.tenon.listener.http.HttpApiHandler;
-import io.tenon.listener.http.HttpApiLimits;
 import io.tenon.listener.http.HttpSettings;
 import io.tenon.listener.port.ListenAddress;
 import io.tenon.spi.http.ClientKeys;
@@ -81,8 +81,8 @@ class HttpApiTest {
         }
     });
 
-    private HttpApiLimits limits(int maxBodyBytes) {
-        return new HttpApiLimits(() -> maxBodyBytes, 1, memory, new LongAdder(), timeout);
+    private ApiLimits limits(int maxBodyBytes) {
+        return new ApiLimits(() -> maxBodyBytes, 1, memory, new LongAdder(), timeout);
     }
 
     /** The limit of a range is the size of its answer. A range without one gets no answer. */
@@ -267,7 +267,7 @@ class HttpApiTest {
     @CsvSource({"Accept, */*, bob", "Origin, https://named.example, bob", "Origin, https://other.example, ''", "Sec-Fetch-Site, cross-site, ''"})
     void wildcardOfCorsGivesNoPageTheCertificate(String header, String value, String user) throws Exception {
         serve((_, _) -> OK);
-        Handler api = HttpApiHandler.of(HttpApiTest::readBytes, ports.calls(), new HttpApiLimits(() -> MAX_BODY_BYTES, memory), "test");
+        Handler api = HttpApiHandler.of(HttpApiTest::readBytes, ports.calls(), new ApiLimits(() -> MAX_BODY_BYTES, memory), "test");
         ports.http().addHandler("/1", () -> new Handler.Wrapper(api) {
             @Override
             public boolean handle(Request request, Response response, Callback callback) throws Exception {
@@ -357,7 +357,7 @@ class HttpApiTest {
     @Test
     void queuedRequestOfAClientThatLeftDoesNotRun() throws Exception {
         serve((_, _) -> OK);
-        HttpApiLimits limits = limits(MAX_BODY_BYTES);
+        ApiLimits limits = limits(MAX_BODY_BYTES);
         var blocked = new CountDownLatch(16);
         ports.http().addHandler("/added", new AddedHandler(() -> new Handler.Abstract() {
             @Override

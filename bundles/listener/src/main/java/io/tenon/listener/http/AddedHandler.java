@@ -1,5 +1,6 @@
 package io.tenon.listener.http;
 
+import io.tenon.listener.added.ApiLimits;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +13,7 @@ import org.eclipse.jetty.server.Handler;
  *
  * @param limits its number of open requests limits those that wait for a thread
  */
-public record AddedHandler(Supplier<Handler> source, HttpApiLimits limits) implements Supplier<Handler> {
+public record AddedHandler(Supplier<Handler> source, ApiLimits limits) implements Supplier<Handler> {
     private static final int MAX_THREADS = 16;
     private static final long IDLE_TIMEOUT_SECONDS = 30;
 

@@ -2,6 +2,8 @@ package io.tenon.listener.http;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.Attributes;
+import io.netty.channel.Channel;
 import io.tenon.api.LogPace;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
@@ -9,11 +11,15 @@ import io.tenon.api.RefusedException;
 import io.tenon.api.StatusCode;
 import io.tenon.api.request.RequestMemory;
 import io.tenon.api.status.BundleFaults;
+import io.tenon.grpc.call.CallOrigin;
+import io.tenon.grpc.call.CertificateName;
 import io.tenon.grpc.call.NodeCalls;
 import io.tenon.http.DisconnectHandler;
 import io.tenon.http.HttpResponses;
 import io.tenon.http.RequestBody;
 import io.tenon.http.RequestExecutor;
+import io.tenon.listener.added.ApiLimits;
+import io.tenon.listener.added.GrpcClientKeys;
 import io.tenon.listener.port.ListenAddress;
 import io.tenon.spi.http.HttpApi;
 import java.net.URLDecoder;
@@ -21,10 +27,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.EndPoint;
@@ -46,12 +52,12 @@ public final class HttpApiHandler extends Handler.Abstract {
     private final LogPace pace = new LogPace();
     private final HttpApi api;
     private final NodeCalls methods;
-    private final HttpApiLimits limits;
+    private final ApiLimits limits;
     private final String bundle;
     private final Semaphore permits;
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
 
-    private HttpApiHandler(HttpApi api, NodeCalls methods, HttpApiLimits limits, String bundle) {
+    private HttpApiHandler(HttpApi api, NodeCalls methods, ApiLimits limits, String bundle) {
         this.api = api;
         this.methods = methods;
         this.limits = limits;
@@ -64,7 +70,7 @@ public final class HttpApiHandler extends Handler.Abstract {
      *
      * @param bundle the name of the API's bundle, for the log
      */
-    public static Handler of(HttpApi api, NodeCalls methods, HttpApiLimits limits, String bundle) {
+    public static Handler of(HttpApi api, NodeCalls methods, ApiLimits limits, String bundle) {
         return new HttpApiHandler(api, methods, limits, bundle);
     }
 
@@ -112,14 +118,16 @@ public final class HttpApiHandler extends Handler.Abstract {
         return new HttpApi.Request(request.getMethod(), path, Map.copyOf(query), Map.copyOf(headers), ByteString.EMPTY);
     }
 
-    /** The watchdog of bundles cannot list virtual threads. An API that waits for the node is not to blame. */
+    private GrpcClientKeys.Caller caller(Request request) {
+        var channel = (Channel) request.getConnectionMetaData().getConnection().getEndPoint().getTransport();
+        Attributes.Builder known = Attributes.newBuilder().set(CallOrigin.KEY, CallOrigin.of(channel).forCall(CallOrigin.Protocol.JSON, OptionalLong.empty()));
+        getServer().getDescendant(AccessControl.class).certificateName(request).ifPresent(name -> known.set(CertificateName.KEY, name));
+        return new GrpcClientKeys.Caller(channel.eventLoop(), Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.AUTHORIZATION), ""), known.build());
+    }
+
     private void reportIfBlocked(Thread thread) {
-        StackTraceElement[] stack = thread.getStackTrace();
-        if (threads.contains(thread) && Stream.of(stack).noneMatch(frame -> frame.getClassName().equals(GrpcClientKeys.class.getName()))) {
-            String place = Stream.of(stack).filter(frame -> frame.getModuleName() == null).findFirst().map(frame -> ", at " + frame).orElse("");
-            var blocked = new IllegalStateException("the HTTP API has not answered within " + limits.timeout().toSeconds() + " s" + place);
-            blocked.setStackTrace(stack);
-            BundleFaults.report(BundleFaults.Kind.NO_ANSWER, api, blocked);
+        if (threads.contains(thread)) {
+            limits.reportIfBlocked(api, "the HTTP API", thread);
         }
     }
 
@@ -176,7 +184,7 @@ public final class HttpApiHandler extends Handler.Abstract {
         }
 
         private HttpApi.Response ask(HttpApi.Request asked) {
-            var keys = new GrpcClientKeys(methods, request, getServer().getDescendant(AccessControl.class).certificateName(request), answerMemory);
+            var keys = new GrpcClientKeys(methods, caller(request), answerMemory);
             Runnable stopWatching = DisconnectHandler.await(request, Thread.currentThread()::interrupt);
             Thread thread = Thread.currentThread();
             Scheduler.Task report = getServer().getScheduler().schedule(() -> reportIfBlocked(thread), limits.timeout());
@@ -191,8 +199,9 @@ public final class HttpApiHandler extends Handler.Abstract {
             } catch (InterruptedException stopped) {
                 return responseOf(Refusals.REQUEST_CANCELED);
             } catch (Throwable failure) {
-                BundleFaults.report(BundleFaults.Kind.EXCEPTION, api, failure);
-                pace.pass(System.nanoTime()).ifPresent(leftOut -> LOG.error("an HTTP API has failed bundle={} left-out={}", bundle, leftOut, failure));
+                if (!BundleFaults.report(BundleFaults.Kind.EXCEPTION, api, failure)) {
+                    pace.pass(System.nanoTime()).ifPresent(leftOut -> LOG.error("an HTTP API has failed bundle={} left-out={}", bundle, leftOut, failure));
+                }
                 return responseOf(Refusal.of(StatusCode.INTERNAL, "the API has failed; the member's log names its bundle"));
             } finally {
                 report.cancel();

@@ -68,7 +68,9 @@ public record LoginInterceptor(RequiredLogin login) implements ServerInterceptor
                     served = Optional.of(listener);
                 }
             } catch (RuntimeException | Error failure) {
-                LOG.error("a gRPC service has failed{}", BundleFaults.report(failure), failure);
+                if (BundleFaults.report(failure).isEmpty()) {
+                    LOG.error("a gRPC service has failed", failure);
+                }
                 call.close(Status.UNKNOWN.withDescription("the service has failed; the member's log names its bundle"), new Metadata());
             }
         }

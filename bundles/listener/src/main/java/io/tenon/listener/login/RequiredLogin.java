@@ -9,13 +9,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.wiring.BundleWiring;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The check of a client before it reaches an HTTP path or a gRPC service, while authentication is on (ADR 90). Thread-safe.
@@ -25,7 +29,9 @@ import org.osgi.framework.wiring.BundleWiring;
 public record RequiredLogin(Gate gate, Demand demand) {
     /** Service property: {@code true} admits anonymous clients. The service then checks permissions itself, or reveals nothing. */
     public static final String PUBLIC = "tenon.public";
+    private static final Logger LOG = LoggerFactory.getLogger(RequiredLogin.class);
     private static final String GATE = "io/tenon/api/auth/Gate";
+    private static final String CLIENT_CALLS = "io/tenon/api/call/ClientCalls";
     /** These contracts reach keys with all permissions. A lease names its keys, and its revocation deletes them. */
     private static final List<String> READERS = Stream.of("kv/KeyValues", "kv/KeyHistory", "watch/Watches", "lease/Leases", "history/KeyRecovery",
             "maintenance/Maintenance", "proposal/Proposals", "v2/V2Tree").map("io/tenon/api/"::concat).toList();
@@ -36,19 +42,21 @@ public record RequiredLogin(Gate gate, Demand demand) {
      */
     public static RequiredLogin of(Gate gate, Bundle bundle) {
         BundleWiring wiring = bundle.adapt(BundleWiring.class);
-        boolean readsKeys = false;
+        Set<String> used = new HashSet<>();
         for (String name : wiring.listResources("/", "*.class", BundleWiring.LISTRESOURCES_LOCAL | BundleWiring.LISTRESOURCES_RECURSE)) {
             try (InputStream file = Objects.requireNonNull(wiring.getClassLoader().getResourceAsStream(name), name)) {
                 String content = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
-                readsKeys |= READERS.stream().anyMatch(content::contains);
-                if (content.contains(GATE)) {
-                    return new RequiredLogin(gate, new Demand.User());
-                }
+                Stream.concat(READERS.stream(), Stream.of(GATE, CLIENT_CALLS)).filter(content::contains).forEach(used::add);
             } catch (IOException unreadable) {
                 throw new UncheckedIOException("the class file " + name + " cannot be read", unreadable);
             }
         }
-        return new RequiredLogin(gate, readsKeys ? new Demand.Admin() : new Demand.User());
+        boolean readsKeys = READERS.stream().anyMatch(used::contains);
+        if (readsKeys && used.contains(GATE) && !used.contains(CLIENT_CALLS)) {
+            LOG.warn("a bundle reaches keys for its clients past the quotas, the rate limits and the audit log bundle={} hint=\"use ClientKeys\"",
+                    bundle.getSymbolicName());
+        }
+        return new RequiredLogin(gate, readsKeys && !used.contains(GATE) ? new Demand.Admin() : new Demand.User());
     }
 
     /** False while authentication is off. */

@@ -244,8 +244,7 @@ class BundleFaultsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"write, " + PUT + ", checkPut, OK", "delete, " + DELETE + ", admits, OK", "interceptor, " + PUT + ", Interceptor.interceptCall, OK",
-        "grpc, faulty.Service/Ask, Grpc.*onHalfClose, NOT_FOUND"})
+    @CsvSource({"write, " + PUT + ", checkPut, OK", "delete, " + DELETE + ", admits, OK", "interceptor, " + PUT + ", Interceptor.interceptCall, OK"})
     void blockedEventLoopDelaysItsOtherCalls(String service, String method, String frame, String status) throws Exception {
         plant(service + "-block");
         RawCalls.Pending blocked = calls.begin(method, KEY_REQUEST);
@@ -258,15 +257,18 @@ class BundleFaultsIT {
     }
 
     @Test
-    void blockedHandlerAndCommandDelayOnlyTheirCallers() throws IOException {
-        plant("http-block", "command-block");
+    void blockedHandlerServiceAndCommandDelayOnlyTheirCallers() throws Exception {
+        plant("http-block", "grpc-block", "command-block");
+        RawCalls.Pending call = calls.begin("faulty.Service/Ask", new byte[0]);
         var command = CompletableFuture.supplyAsync(() -> use("command"), Thread.ofPlatform().daemon()::start);
         var requests = Stream.generate(() -> get(server.port(), "/faulty")).limit(20).toList();
         Await.until("16 blocked threads", () -> diag().lines().filter(line -> line.contains("faulty blocks the thread tenon-http")).count() == 16);
         assertEquals(200, get(server.port(), "/livez").join().statusCode());
-        assertFalse(command.isDone() || requests.stream().anyMatch(CompletableFuture::isDone));
+        assertEquals("OK", use("filter"));
+        assertFalse(call.status().isDone() || command.isDone() || requests.stream().anyMatch(CompletableFuture::isDone));
         correctMistakes();
         assertEquals("0", command.join());
+        assertEquals("NOT_FOUND", call.end().getCode().toString());
         requests.forEach(request -> assertEquals(200, request.join().statusCode()));
     }
 

@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
 import io.tenon.blackbox.EtcdClient;
 import io.tenon.blackbox.GatewayClient;
 import io.tenon.blackbox.TenonServer;
 import io.tenon.harness.RawCalls;
 import io.tenon.servers.Await;
+import io.tenon.wire.etcdserverpb.PutRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A deployed bundle with a check of writes and an HTTP API, on a member with authentication. The user bob may use the keys below {@code /notes/bob/}. */
+/** A deployed bundle with a check of writes, an HTTP API and a gRPC service. Authentication is on, and bob may use the keys below {@code /notes/bob/}. */
 class WriteCheckAndApiIT {
     private static final String REASON = "etcdserver: write refused: bad word";
 
@@ -98,8 +100,10 @@ class WriteCheckAndApiIT {
         assertTrue(text.contains(expected), text);
     }
 
-    private static void awaitNamed(String message) {
-        Await.until(message, () -> server.log().lines().anyMatch(line -> line.matches(".*" + message + ".*bundle\\W+com.example.notes.*")));
+    private static void awaitLoggedOnce(String failure) {
+        List<String> records = Await.value(failure, () -> server.log().lines().filter(line -> line.contains(failure)).toList(), found -> !found.isEmpty());
+        assertEquals(1, records.size(), records::toString);
+        assertTrue(records.getFirst().matches(".*bundle\\W+com.example.notes.*at com.example.notes.NotesApi.*"), records::toString);
     }
 
     @Test
@@ -118,11 +122,33 @@ class WriteCheckAndApiIT {
     void apiIsLimitedAndAudited() throws Exception {
         assertContains("429 ", rest(root, "full/a?do=put", ""));
         assertEquals("200 put true", rest(bob, "bob/audited?do=put", ""));
+        awaitAudited("/notes/bob/audited", "json");
+    }
+
+    private static String save(String token, String name, String value) {
+        PutRequest note = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(name)).setValue(ByteString.copyFromUtf8(value)).build();
+        try (RawCalls calls = new RawCalls(server.endpoint())) {
+            var status = calls.unary("notes.Notes/Save", note.toByteArray(), Map.of("token", token)).status();
+            return status.getCode() + " " + status.getDescription();
+        }
+    }
+
+    @Test
+    void grpcServiceActsAsItsClient() throws Exception {
+        assertEquals("INVALID_ARGUMENT etcdserver: user name is empty", save("", "bob/g", "good"));
+        assertEquals("PERMISSION_DENIED etcdserver: permission denied", save(token("bob"), "other", "good"));
+        assertEquals("INVALID_ARGUMENT " + REASON, save(token("bob"), "bob/g", "bad"));
+        assertContains("RESOURCE_EXHAUSTED ", save(token("root"), "full/g", "good"));
+        assertContains("OK ", save(token("bob"), "bob/saved", "good"));
+        awaitAudited("/notes/bob/saved", "grpc");
+    }
+
+    private static void awaitAudited(String key, String edge) {
         Await.until("the record of the put", () -> {
             try (Stream<Path> files = Files.list(folder.resolve("data/member/tenon/audit"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     if (Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
-                            .anyMatch(line -> Stream.of("/notes/bob/audited", "\"bob\"", "\"json\"", "127.0.0.1").allMatch(line::contains))) {
+                            .anyMatch(line -> Stream.of(key, "\"bob\"", "\"" + edge + "\"", "127.0.0.1").allMatch(line::contains))) {
                         return true;
                     }
                 }
@@ -152,9 +178,9 @@ class WriteCheckAndApiIT {
     @Test
     void failuresNameTheBundle() throws Exception {
         assertContains("500 etcdserver: a check of this request has failed", rest(root, "c?do=put", "error"));
-        awaitNamed("a check of a request has failed");
+        awaitLoggedOnce("NoClassDefFoundError: planted");
         assertContains("500 the API has failed", rest(root, "c?do=nothing", ""));
-        awaitNamed("an HTTP API has failed");
+        awaitLoggedOnce("IllegalStateException: planted");
     }
 
     @Test

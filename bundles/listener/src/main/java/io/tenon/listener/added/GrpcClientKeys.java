@@ -1,4 +1,4 @@
-package io.tenon.listener.http;
+package io.tenon.listener.added;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -9,14 +9,13 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.netty.channel.Channel;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.internal.ThreadExecutorMap;
 import io.tenon.api.Refusal;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.StatusCode;
 import io.tenon.api.request.RequestMemory;
-import io.tenon.grpc.call.CallOrigin;
-import io.tenon.grpc.call.CertificateName;
 import io.tenon.grpc.call.EncodedMessages;
 import io.tenon.grpc.call.MessagePieces;
 import io.tenon.grpc.call.NodeCalls;
@@ -33,19 +32,17 @@ import io.tenon.wire.etcdserverpb.TxnResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
-import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.server.Request;
 
 /**
- * Calls the node's gRPC service of keys with the credentials of an HTTP request, as the JSON gateway does. That service authenticates, filters and audits the
+ * Calls the node's gRPC service of keys with the credentials of a client, as the JSON gateway does. That service authenticates, filters and audits the
  * calls, so this class decides nothing about them. Thread-safe.
  */
-final class GrpcClientKeys implements ClientKeys {
+public final class GrpcClientKeys implements ClientKeys {
     private static final Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     /** An answer exists as bytes, as a message, and as the body of the response. */
     private static final long ANSWER_COPIES = 3;
@@ -53,23 +50,27 @@ final class GrpcClientKeys implements ClientKeys {
             "etcdserver: the request was carried out, but there is no memory for its answer");
 
     private final NodeCalls methods;
-    private final Channel channel;
+    private final Caller caller;
     private final RequestExecutor loop;
-    private final Optional<String> token;
-    private final Attributes client;
     private final RequestMemory.Share memory;
+    private final Set<KeyCall> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
+    /**
+     * The client in whose name the calls are made.
+     *
+     * @param eventLoop of its connection
+     * @param token     empty if it has sent none
+     */
+    public record Caller(EventExecutor eventLoop, String token, Attributes attributes) {
+    }
+
     /** @param memory grows with the largest answer; the caller releases it after {@link #close} */
-    GrpcClientKeys(NodeCalls methods, Request request, Optional<String> certificateName, RequestMemory.Share memory) {
+    public GrpcClientKeys(NodeCalls methods, Caller caller, RequestMemory.Share memory) {
         this.methods = methods;
+        this.caller = caller;
         this.memory = memory;
-        channel = (Channel) request.getConnectionMetaData().getConnection().getEndPoint().getTransport();
-        loop = new RequestExecutor(channel.eventLoop());
-        token = Optional.ofNullable(request.getHeaders().get(HttpHeader.AUTHORIZATION));
-        Attributes.Builder known = Attributes.newBuilder().set(CallOrigin.KEY, CallOrigin.of(channel).forCall(CallOrigin.Protocol.JSON, OptionalLong.empty()));
-        certificateName.ifPresent(name -> known.set(CertificateName.KEY, name));
-        client = known.build();
+        loop = new RequestExecutor(caller.eventLoop);
     }
 
     @Override
@@ -92,9 +93,10 @@ final class GrpcClientKeys implements ClientKeys {
         return call("Txn", request, TxnResponse.parser());
     }
 
-    /** Refuses further calls, so that an API that keeps this object cannot serve other clients with this one's credentials. */
-    synchronized void close() {
+    /** Cancels the open calls and refuses further ones, so that an API cannot serve other clients with this one's credentials. */
+    public synchronized void close() {
         closed = true;
+        open.forEach(call -> loop.execute(() -> call.cancel(Refusals.REQUEST_CANCELED.asException())));
     }
 
     private synchronized boolean takeMemory(int answerBytes) {
@@ -102,12 +104,16 @@ final class GrpcClientKeys implements ClientKeys {
     }
 
     private <A> A call(String method, MessageLite request, Parser<A> parser) {
-        if (closed || Thread.currentThread().isInterrupted()) {
-            throw Refusals.REQUEST_CANCELED.asException();
+        if (ThreadExecutorMap.currentExecutor() != null) {
+            throw new IllegalStateException("a call of ClientKeys blocks, so it must not run on an event loop");
         }
         var call = new KeyCall("etcdserverpb.KV/" + method, request.toByteString());
+        open.add(call);
         try {
-            channel.eventLoop().execute(call::start);
+            if (closed || Thread.currentThread().isInterrupted()) {
+                throw Refusals.REQUEST_CANCELED.asException();
+            }
+            caller.eventLoop.execute(call::start);
             return parser.parseFrom(call.answer.get());
         } catch (InterruptedException clientLeft) {
             loop.execute(() -> call.cancel(Refusals.REQUEST_CANCELED.asException()));
@@ -117,6 +123,8 @@ final class GrpcClientKeys implements ClientKeys {
             throw Refusals.SERVER_STOPPED.asException();
         } catch (ExecutionException | InvalidProtocolBufferException failure) {
             throw failure.getCause() instanceof RefusedException refused ? refused : new IllegalStateException("the call " + method + " has failed", failure);
+        } finally {
+            open.remove(call);
         }
     }
 
@@ -138,7 +146,9 @@ final class GrpcClientKeys implements ClientKeys {
 
         void start() {
             var headers = new Metadata();
-            token.ifPresent(value -> headers.put(AUTHORIZATION, value));
+            if (!caller.token.isEmpty()) {
+                headers.put(AUTHORIZATION, caller.token);
+            }
             whileOpen(() -> methods.begin(this, headers, served -> listener = served));
         }
 
@@ -216,7 +226,7 @@ final class GrpcClientKeys implements ClientKeys {
 
         @Override
         public Attributes getAttributes() {
-            return client.toBuilder().set(MessagePieces.KEY, this).build();
+            return caller.attributes.toBuilder().set(MessagePieces.KEY, this).build();
         }
 
         @Override
