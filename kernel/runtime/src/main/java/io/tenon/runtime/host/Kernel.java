@@ -162,7 +162,7 @@ public final class Kernel {
                     chain.remove((CallFilter) filter);
                 }
             }
-        });
+        }, new SeatClaims(trialVersions));
     }
 
     /** Registers a permanent service, whose provider is the kernel. */

@@ -9,6 +9,7 @@ import io.tenon.api.consensus.Consensus;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.status.Lack;
+import io.tenon.api.status.ProblemSource;
 import io.tenon.api.swap.EngineSwaps;
 import io.tenon.runtime.host.deploy.NodeHealth;
 import io.tenon.runtime.host.deploy.TrialVersions;
@@ -125,7 +126,9 @@ final class Lifecycle implements ProviderTracker.Listener {
         this.services = services;
         shutdown = services.shutdown();
         thread = new LifecycleExecutor(shutdown::fail);
-        providerTracker = new ProviderTracker(bundles, this);
+        var claims = new SeatClaims(trialVersions);
+        bundles.registerService(ProblemSource.class, claims, new Hashtable<>());
+        providerTracker = new ProviderTracker(bundles, this, claims);
         startKind = StartKind.of(config, new StartKind.Host(thread, providerTracker, services.peerAddresses(),
                 applicant -> bundles.registerService(Applicant.class, applicant, new Hashtable<>())::unregister, this::bootIfWaiting));
         peerUrlsChecked = startKind.updatesPeerUrls();
@@ -256,7 +259,7 @@ final class Lifecycle implements ProviderTracker.Listener {
             if (!started || !trialVersions.recordFailure(bundle.getBundleId(), failure)) {
                 throw failure;
             }
-            LOG.warn("cannot use a new version bundle={} reason=\"{}\"", bundle.getSymbolicName(), failure.getMessage());
+            LOG.warn("cannot use a new version bundle={} reason=\"{}\"", bundle.getSymbolicName(), failure.getMessage(), failure);
         }
     }
 
@@ -271,7 +274,7 @@ final class Lifecycle implements ProviderTracker.Listener {
             if (!trialVersions.recordFailure(bundle.getBundleId(), failure)) {
                 throw failure;
             }
-            LOG.warn("a new version failed to stop reason=\"{}\"", failure.getMessage());
+            LOG.warn("a new version failed to stop bundle={} reason=\"{}\"", bundle.getSymbolicName(), failure.getMessage(), failure);
         }
     }
 

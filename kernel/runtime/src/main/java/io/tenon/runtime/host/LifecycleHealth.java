@@ -91,6 +91,11 @@ record LifecycleHealth(Lifecycle lifecycle, ProviderTracker providerTracker, Lif
     }
 
     @Override
+    public Optional<String> refusalOf(Bundle bundle) {
+        return providerTracker.refusalOf(bundle);
+    }
+
+    @Override
     public void followFlags(Set<String> changed) {
         if (changed.stream().anyMatch(flag -> flag.matches("log-(level|format|outputs|rotation-config-json)|enable-log-rotation"))) {
             log.follow(config.flags(), changed);

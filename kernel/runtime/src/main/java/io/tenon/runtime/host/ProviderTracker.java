@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -16,12 +17,14 @@ import org.osgi.framework.ServiceReference;
 import org.osgi.util.tracker.ServiceTracker;
 
 /**
- * Tracks the services that bundles provide for the contracts, without the kernel's own slots. The listener is called on the thread that
- * starts or stops the bundle. It learns of a removal before the bundle loses its service, and the bundle waits.
+ * Tracks the services that bundles provide for the contracts, without the kernel's own slots and the providers that {@link SeatClaims} refuses.
+ * The listener is called on the thread that starts or stops the bundle. It learns of a removal before the bundle loses its service, and the
+ * bundle waits.
  */
 final class ProviderTracker implements DeployedProviders {
     private final BundleContext bundles;
     private final Listener listener;
+    private final SeatClaims claims;
     private final Map<Object, Bundle> present = new LinkedHashMap<>();
     private final List<ServiceTracker<Object, Object>> trackers = new ArrayList<>();
 
@@ -33,9 +36,10 @@ final class ProviderTracker implements DeployedProviders {
         void removed(Object provider, Bundle bundle);
     }
 
-    ProviderTracker(BundleContext bundles, Listener listener) {
+    ProviderTracker(BundleContext bundles, Listener listener, SeatClaims claims) {
         this.bundles = bundles;
         this.listener = listener;
+        this.claims = claims;
     }
 
     /** Starts to look for providers of these contracts. A service under several of them is reported once. */
@@ -46,7 +50,7 @@ final class ProviderTracker implements DeployedProviders {
             @Override
             public Object addingService(ServiceReference<Object> reference) {
                 Object service = bundles.getService(reference);
-                if (service != null) {
+                if (service != null && claims.admit(service, reference.getBundle())) {
                     synchronized (ProviderTracker.this) {
                         present.put(service, reference.getBundle());
                     }
@@ -61,7 +65,13 @@ final class ProviderTracker implements DeployedProviders {
                 synchronized (ProviderTracker.this) {
                     bundle = present.remove(service);
                 }
-                listener.removed(service, bundle);
+                try {
+                    if (bundle != null) {
+                        listener.removed(service, bundle);
+                    }
+                } finally {
+                    claims.release(service);
+                }
                 bundles.ungetService(reference);
             }
         };
@@ -84,6 +94,11 @@ final class ProviderTracker implements DeployedProviders {
         now.keySet().stream().filter(contract::isInstance).map(contract::cast)
                 .forEach(provider -> named.put(provider, BundleName.of(now.get(provider).getHeaders()::get, now.get(provider).getLocation()).text()));
         return named;
+    }
+
+    /** Why a provider of this bundle is not used. */
+    Optional<String> refusalOf(Bundle bundle) {
+        return claims.refusalOf(bundle);
     }
 
     /** The providers of one bundle. */

@@ -2,6 +2,7 @@ package io.tenon.runtime.host.deploy;
 
 import io.tenon.api.config.BadFlagException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -84,8 +85,13 @@ record BundleStarter(Duration limit, DeployClock clock) {
             if (failed.getCause() instanceof BundleException cause) {
                 throw cause;
             }
-            throw failed.getCause() instanceof BadFlagException refused ? new BundleException(refused.getMessage())
-                    : new BundleException("its start failed", failed.getCause());
+            if (failed.getCause() instanceof BadFlagException refused) {
+                // Not as the cause, which would replace the message.
+                var failure = new BundleException(refused.getMessage());
+                Optional.ofNullable(refused.getCause()).ifPresent(failure::addSuppressed);
+                throw failure;
+            }
+            throw new BundleException("its start failed", failed.getCause());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new BundleException("the node stops", interrupted);

@@ -13,6 +13,8 @@ import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.runtime.host.deploy.BundleStarter.StuckException;
 import io.tenon.runtime.plan.BundleJar;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
@@ -23,11 +25,13 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Installs, replaces and removes bundles. A new version that does not pass its self-check is rolled back. Calls wait at their slot meanwhile,
@@ -84,8 +88,9 @@ final class BundleUpdater {
     private ChangeResult withFlags(BundleJar next, Function<BundleJar, ChangeResult> change) {
         Optional<Bundle> bundle = framework.find(next.symbolicName());
         BundleJar jar = next.isShipped() ? contents.ofImage(next.symbolicName()).orElse(next) : next;
+        JdkModules jdk = JdkModules.ofThisJava();
         Optional<ChangeResult> refusal = bundle.flatMap(FrameworkBundles::pin).map(pin -> refused(Cause.Kind.PINNED, jar.text() + " " + pin))
-                .or(() -> ImportCheck.complaint(next, framework.release(), framework.offered(bundle)).map(misfit -> refused(jar.text() + " " + misfit)));
+                .or(() -> new ImportCheck(next, framework.offered(bundle, jdk), jdk).complaint(framework.release()).map(misfit -> refused(jar.text() + " " + misfit)));
         if (refusal.isPresent()) {
             return refusal.get();
         }
@@ -161,7 +166,7 @@ final class BundleUpdater {
                     framework.install(jar, level);
                 }
             } catch (BundleException failure) {
-                return refused(jar.text() + " cannot be installed: " + failure.getMessage());
+                return refused(jar.text() + " cannot be installed: " + failure.getMessage() + (failure.getCause() == null ? "" : ": " + reason(failure)));
             }
             contents.loaded(jar);
             return new ChangeResult(new DeployOutcome.Done(jar.text() + " is installed", Duration.ZERO), Cause.Kind.ONLY_LOADED);
@@ -186,6 +191,7 @@ final class BundleUpdater {
             failure = check.failure(bundle);
         } catch (BundleException failed) {
             failure = Optional.of(reason(failed));
+            warning(failed).log("a bundle does not start bundle={} reason=\"{}\"", symbolicName, Secrets.message(failure.get(), flags.config()));
             if (failed instanceof StuckException) {
                 stuck.add(symbolicName);
             }
@@ -341,11 +347,11 @@ final class BundleUpdater {
         if (Thread.currentThread().isInterrupted()) {
             return refused(jar.text() + INTERRUPTED);
         }
-        String reason = Secrets.message(reason(failure), flags.config());
+        String reason = Secrets.message(JdkModules.ofThisJava().explained(reason(failure)), flags.config());
         boolean isStuck = failure instanceof StuckException;
         String result = rollBack(update, isStuck);
         Duration took = took(update);
-        LOG.warn("bundle rolled back bundle={} name={} version={} reason=\"{}\" now=\"{}\" took-ms={}", jar.symbolicName(), jar.name().text(),
+        warning(failure).log("bundle rolled back bundle={} name={} version={} reason=\"{}\" now=\"{}\" took-ms={}", jar.symbolicName(), jar.name().text(),
                 jar.version(), reason, result, took.toMillis());
         return rolledBack(isStuck || restartReason.isPresent() ? Cause.Kind.FORCES_RESTART : cause, jar.text() + " failed: " + reason + "; " + result, took);
     }
@@ -449,15 +455,21 @@ final class BundleUpdater {
         }
     }
 
-    private static void stop(Bundle bundle) {
+    private void stop(Bundle bundle) {
         try {
             bundle.stop();
         } catch (BundleException failure) {
             // The bundle is stopped nevertheless.
-            LOG.warn("a bundle reported an error when it was stopped bundle={} name={} reason=\"{}\"", bundle.getSymbolicName(), FrameworkBundles.name(bundle)
-                    .text(),
-                    reason(failure));
+            warning(failure).log("a bundle reported an error when it was stopped bundle={} name={} reason=\"{}\"", bundle.getSymbolicName(),
+                    FrameworkBundles.name(bundle).text(), Secrets.message(reason(failure), flags.config()));
         }
+    }
+
+    /** A warning with the stack of the bundle's own error, if it has thrown one. Its messages may quote a secret flag. */
+    private LoggingEventBuilder warning(BundleException failure) {
+        var trace = new StringWriter();
+        Stream.concat(Stream.ofNullable(failure.getCause()), Stream.of(failure.getSuppressed())).forEach(own -> own.printStackTrace(new PrintWriter(trace)));
+        return trace.getBuffer().isEmpty() ? LOG.atWarn() : LOG.atWarn().addKeyValue("stacktrace", Secrets.message(trace.toString().strip(), flags.config()));
     }
 
     /** The bundle's own error, without the framework's wrapper. */

@@ -146,7 +146,7 @@ record FrameworkBundles(BundleContext bundles) {
     }
 
     /** Packages and their versions that a replacement of this bundle would find. */
-    Map<String, SortedSet<Version>> offered(Optional<Bundle> except) {
+    Map<String, SortedSet<Version>> offered(Optional<Bundle> except, JdkModules jdk) {
         Map<String, SortedSet<Version>> offered = new HashMap<>();
         for (Bundle bundle : bundles.getBundles()) {
             BundleRevision revision = bundle.adapt(BundleRevision.class);
@@ -155,8 +155,11 @@ record FrameworkBundles(BundleContext bundles) {
             }
             for (BundleCapability offer : revision.getDeclaredCapabilities(PackageNamespace.PACKAGE_NAMESPACE)) {
                 Object version = offer.getAttributes().get(Constants.VERSION_ATTRIBUTE);
-                offered.computeIfAbsent((String) offer.getAttributes().get(PackageNamespace.PACKAGE_NAMESPACE), _ -> new TreeSet<>())
-                        .add(version instanceof Version known ? known : Version.emptyVersion);
+                String name = (String) offer.getAttributes().get(PackageNamespace.PACKAGE_NAMESPACE);
+                // The launcher declares some packages of an absent module, so that Jetty resolves.
+                if (bundle.getBundleId() != 0 || jdk.absentModuleOf(name).isEmpty()) {
+                    offered.computeIfAbsent(name, _ -> new TreeSet<>()).add(version instanceof Version known ? known : Version.emptyVersion);
+                }
             }
         }
         return offered;

@@ -3,10 +3,17 @@ package io.tenon.runtime.host.deploy;
 import io.tenon.api.deploy.ManifestClause;
 import io.tenon.runtime.plan.BundleJar;
 import io.tenon.runtime.plan.BundleManifest;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
@@ -14,59 +21,89 @@ import org.osgi.framework.Version;
 import org.osgi.framework.VersionRange;
 
 /**
- * Checks that the node has the release and the packages that a jar needs, before the old version is stopped. The framework checks more when it resolves
- * the bundle; if that fails the old version comes back too, but after an interruption.
+ * Checks that the node has the release, the packages and the modules that a jar needs, before the old version is stopped. The framework checks more when it
+ * resolves the bundle; if that fails the old version comes back too, but after an interruption.
  */
 final class ImportCheck {
     private static final List<String> CONTRACTS = List.of("io.tenon.api", "io.tenon.spi", "io.tenon.wire");
 
-    private ImportCheck() {
+    private final BundleJar jar;
+    private final Map<String, SortedSet<Version>> offered;
+    private final JdkModules jdk;
+
+    /** @param offered versions of every package that the framework and its bundles export */
+    ImportCheck(BundleJar jar, Map<String, SortedSet<Version>> offered, JdkModules jdk) {
+        this.jar = jar;
+        this.offered = offered;
+        this.jdk = jdk;
     }
 
-    /**
-     * One line about the first requirement that the node does not satisfy. The release comes first, because it explains a missing contract.
-     *
-     * @param offered versions of every package that the framework and its bundles export
-     */
-    static Optional<String> complaint(BundleJar jar, Version release, Map<String, SortedSet<Version>> offered) {
+    /** One line about all requirements that the node does not satisfy. A wrong release is named alone, because it explains the missing contracts. */
+    Optional<String> complaint(Version release) {
         try {
-            return firstUnsatisfied(jar, release, offered);
-        } catch (IllegalArgumentException | InvalidSyntaxException malformedVersion) {
-            return Optional.of("is no bundle: " + malformedVersion.getMessage());
+            return wrongRelease(release).or(this::unsatisfiedNeeds).map("does not fit: it needs "::concat);
+        } catch (IllegalArgumentException | InvalidSyntaxException malformed) {
+            return Optional.of("is no bundle: " + malformed.getMessage());
+        } catch (UncheckedIOException unreadable) {
+            return Optional.of("cannot be read: " + unreadable.getCause());
         }
     }
 
-    private static Optional<String> firstUnsatisfied(BundleJar jar, Version release, Map<String, SortedSet<Version>> offered) throws InvalidSyntaxException {
+    private Optional<String> wrongRelease(Version release) throws InvalidSyntaxException {
         for (ManifestClause need : jar.manifest().mandatory(Constants.REQUIRE_CAPABILITY)) {
             String filter = need.directives().getOrDefault(Constants.FILTER_DIRECTIVE, "(version=*)");
             if (need.paths().contains(BundleManifest.RELEASE) && !FrameworkUtil.createFilter(filter).matches(Map.of(Constants.VERSION_ATTRIBUTE, release))) {
-                String wanted = filter.replaceFirst("^\\(version>=([^()]*)\\)$", "$1 or newer");
-                return Optional.of("does not fit: it needs Tenon " + wanted + ", and this node is Tenon " + release);
-            }
-        }
-        for (ManifestClause need : jar.manifest().mandatory(Constants.IMPORT_PACKAGE)) {
-            VersionRange range = new VersionRange(need.attributes().getOrDefault(Constants.VERSION_ATTRIBUTE, "0"));
-            for (String name : need.paths()) {
-                SortedSet<Version> there = offered.getOrDefault(name, java.util.Collections.emptySortedSet());
-                if (there.stream().noneMatch(range::includes) && !offersItself(jar, name, range)) {
-                    return Optional.of(there.isEmpty() ? missing(name) : wrongVersion(name, range, there.last()));
-                }
+                return Optional.of("Tenon " + filter.replaceFirst("^\\(version>=([^()]*)\\)$", "$1 or newer") + ", and this node is Tenon " + release);
             }
         }
         return Optional.empty();
     }
 
-    private static boolean offersItself(BundleJar jar, String name, VersionRange range) {
+    private Optional<String> unsatisfiedNeeds() {
+        List<String> needs = new ArrayList<>();
+        List<String> missing = new ArrayList<>();
+        List<String> internal = new ArrayList<>();
+        Set<String> ofJdk = jar.isShipped() ? new TreeSet<>() : JdkModules.usedBy(jar.copy());
+        for (ManifestClause need : jar.manifest().mandatory(Constants.IMPORT_PACKAGE)) {
+            VersionRange range = new VersionRange(need.attributes().getOrDefault(Constants.VERSION_ATTRIBUTE, "0"));
+            for (String name : need.paths().stream().filter(path -> !offersItself(path, range)).toList()) {
+                SortedSet<Version> there = offered.getOrDefault(name, Collections.emptySortedSet());
+                if (there.isEmpty() && jdk.absentModuleOf(name).isPresent()) {
+                    ofJdk.add(name);
+                } else if (there.isEmpty()) {
+                    (jdk.present().containsKey(name) ? internal : missing).add(name);
+                } else if (there.stream().noneMatch(range::includes)) {
+                    needs.add(wrongVersion(name, range, there.last()));
+                }
+            }
+        }
+        if (!missing.isEmpty()) {
+            needs.add(packages(missing) + ", which no bundle of this node has");
+        }
+        if (!internal.isEmpty()) {
+            needs.add(packages(internal) + ", which the JDK does not export: begin Import-Package with " + joined(internal, "!"::concat, ",")
+                    + ", and start the node with " + joined(internal, name -> "--add-opens=" + jdk.present().get(name) + "/" + name + "=ALL-UNNAMED", " ")
+                    + " in TENON_JAVA_OPTS");
+        }
+        jdk.needOf(ofJdk).ifPresent(needs::add);
+        return needs.isEmpty() ? Optional.empty() : Optional.of(String.join("; it needs ", needs));
+    }
+
+    private boolean offersItself(String name, VersionRange range) {
         return jar.manifest().mandatory(Constants.EXPORT_PACKAGE).stream().filter(offer -> offer.paths().contains(name))
                 .anyMatch(offer -> range.includes(Version.parseVersion(offer.attributes().get(Constants.VERSION_ATTRIBUTE))));
     }
 
-    private static String missing(String name) {
-        return "does not fit: it needs the package " + name + ", which no bundle of this node has";
+    private static String packages(List<String> names) {
+        return (names.size() == 1 ? "the package " : "the packages ") + String.join(", ", names);
+    }
+
+    private static String joined(List<String> names, UnaryOperator<String> form, String separator) {
+        return names.stream().map(form).collect(Collectors.joining(separator));
     }
 
     private static String wrongVersion(String name, VersionRange wanted, Version there) {
         boolean contract = CONTRACTS.stream().anyMatch(root -> name.equals(root) || name.startsWith(root + "."));
-        return "does not fit: it needs the " + (contract ? "contract " : "package ") + name + " in version " + wanted + ", and this node has " + there;
+        return "the " + (contract ? "contract " : "package ") + name + " in version " + wanted + ", and this node has " + there;
     }
 }

@@ -51,6 +51,9 @@ public interface NodeHealth {
     /** The ids of the engines that a bundle offers now. */
     List<String> enginesOf(Bundle bundle);
 
+    /** Why the node does not use a provider of this bundle, such as a second one for a seat. Returns at once. */
+    Optional<String> refusalOf(Bundle bundle);
+
     /** Gives the values in force to the process's log, and to the parts of the member if it runs. Blocks until they have them. */
     void followFlags(Set<String> changed);
 

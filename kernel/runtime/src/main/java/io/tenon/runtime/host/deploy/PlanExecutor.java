@@ -4,6 +4,7 @@ import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.api.deploy.PlannedBundle.RunState;
 import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.Choices.Kind;
 import io.tenon.runtime.plan.Installation;
 import io.tenon.runtime.plan.Plan;
 import io.tenon.runtime.plan.Profiles;
@@ -133,7 +134,13 @@ final class PlanExecutor {
         } else {
             return Optional.empty();
         }
-        return Optional.of(new Change(action, next == RunState.RUNNING ? level : -level, name, plan.digest(name)));
+        return Optional.of(new Change(action, next == RunState.RUNNING ? 2 * level + (isNewcomer(name) ? 1 : 0) : -2 * level, name, plan.digest(name)));
+    }
+
+    /** A bundle that has never worked starts after the others of its level, so that it cannot take a seat from one of them at a start of the node. */
+    private boolean isNewcomer(String name) {
+        return state.installation.find(name).isEmpty()
+                && Stream.of(Kind.DEPLOYED, Kind.PROVIDER).allMatch(kind -> state.stored.find(kind, name).isEmpty());
     }
 
     private ChangeResult make(Change change, Plan plan) {

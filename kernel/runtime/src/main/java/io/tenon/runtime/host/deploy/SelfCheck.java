@@ -108,7 +108,7 @@ record SelfCheck(ComponentCheck components, NodeHealth health, TrialVersions tri
         if (bundle.getState() != Bundle.ACTIVE && bundle.getState() != Bundle.STARTING) {
             return Optional.of("it does not stay started");
         }
-        return trialVersions.failures(bundle.getBundleId()).stream().findFirst().or(() -> components.failure(bundle));
+        return health.refusalOf(bundle).or(() -> trialVersions.failures(bundle.getBundleId()).stream().findFirst()).or(() -> components.failure(bundle));
     }
 
     private List<Complaint> newComplaints(Before before) {

@@ -22,7 +22,7 @@ public final class TrialVersions {
     private volatile OptionalLong replaced = OptionalLong.empty();
 
     /** Runs the update of a bundle, which includes a rollback. Called by the deploy thread. */
-    <T> T whileReplacing(long bundle, Supplier<T> update) {
+    public <T> T whileReplacing(long bundle, Supplier<T> update) {
         replaced = OptionalLong.of(bundle);
         try {
             return update.get();
@@ -44,6 +44,11 @@ public final class TrialVersions {
     /** This bundle has passed its self-check, or its new version was stopped. */
     synchronized void end(long bundle) {
         failures.remove(bundle);
+    }
+
+    /** True if the self-check of this bundle is open. */
+    public synchronized boolean isOnTrial(long bundle) {
+        return failures.containsKey(bundle);
     }
 
     /** True while a bundle is replaced, starts or is checked. A provisional version does not count, because it may wait until the member serves. */

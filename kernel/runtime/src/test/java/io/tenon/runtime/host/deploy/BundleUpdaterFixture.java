@@ -77,6 +77,11 @@ abstract class BundleUpdaterFixture {
         }
 
         @Override
+        public Optional<String> refusalOf(Bundle bundle) {
+            return Optional.ofNullable(bundle.getHeaders().get("Refusal"));
+        }
+
+        @Override
         public boolean leaveForUpdate(Bundle bundle) {
             leaving = true;
             handovers++;

@@ -143,6 +143,22 @@ class SupervisorTest extends BundleUpdaterFixture {
     }
 
     @Test
+    void bundleThatHasWorkedStartsBeforeNewOne() throws Exception {
+        drop("b.jar", "org.b", "1.0.0");
+        twoLooks();
+        drop("a.jar", "org.a", "1.0.0");
+        restart("");
+        assertEquals(List.of("deploy org.b 1.0.0", "deploy org.a 1.0.0"), news());
+    }
+
+    @Test
+    void bundleWithRefusedProviderIsRolledBack() {
+        dropWith("org.a", "Refusal", "the seat is taken");
+        twoLooks();
+        assertEquals(new DeployedFile("org.a.jar", State.FAILED, "org.a 1.0.0 failed: the seat is taken; this jar is not used"), only());
+    }
+
+    @Test
     void incompleteJarWaits() {
         byte[] whole = TestJars.bytes(TestJars.headers("org.a", "1.0.0"), SupervisorTest.class);
         Path file = TestJars.write(folder.resolve("a.jar"), Arrays.copyOf(whole, whole.length / 2));
