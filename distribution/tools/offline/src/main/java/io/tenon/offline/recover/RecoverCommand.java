@@ -170,7 +170,9 @@ public final class RecoverCommand implements Callable<Integer> {
                             choiceOptions.fingerprint(), memberKeys), workspace);
                     workspace.progress().end();
                     report.keys(memberKeys);
-                    plan.snapshot().filter(_ -> !keys.isEmpty() || keyFile.isPresent()).ifPresent(report::plainSnapshot);
+                    if (!keys.isEmpty() || keyFile.isPresent()) {
+                        report.plainResults(plan, memberKeys);
+                    }
                     report.written(plan, clusterId);
                     survey.memberFolders().forEach(member -> KeptChoicesCommand.warnIfLeftBehind(member, command.commandLine().getErr()));
                 } else {

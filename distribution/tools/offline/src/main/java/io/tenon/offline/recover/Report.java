@@ -7,6 +7,7 @@ import io.tenon.offline.command.OutputFormat;
 import io.tenon.offline.recover.Decision.Chosen;
 import io.tenon.offline.recover.Destination.Plan;
 import io.tenon.offline.snapshot.SnapshotWriter;
+import io.tenon.offline.store.GivenKeys;
 import io.tenon.offline.store.MemberKeys;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -122,8 +123,12 @@ final class Report {
         }
     }
 
-    void plainSnapshot(Path file) {
-        line("note", SnapshotWriter.plainNote(file));
+    /** For an operator who has given any key. A continuous backup does not say whether its members were encrypted. */
+    void plainResults(Plan plan, Map<String, MemberKeys> keys) {
+        plan.snapshot().ifPresent(file -> line("note", SnapshotWriter.plainNote(file)));
+        if (keys.values().stream().anyMatch(own -> !own.isEncrypted())) {
+            line("note", "the new data are not encrypted; for that, recover with " + GivenKeys.OPTION);
+        }
     }
 
     void onlyLooked() {

@@ -100,8 +100,8 @@ final class SealedFileProvider extends FileSystemProvider {
     }
 
     @Override
-    public FileStore getFileStore(Path path) throws IOException {
-        return Files.getFileStore(stored(path));
+    public FileStore getFileStore(Path path) {
+        throw new UnsupportedOperationException("the root of a chroot has no file store, so DiskSpace reads the free space");
     }
 
     @Override

@@ -83,7 +83,7 @@ public final class SealedFileSystem extends FileSystem {
 
     @Override
     public Iterable<FileStore> getFileStores() {
-        return FileSystems.getDefault().getFileStores();
+        return List.of();
     }
 
     @Override
