@@ -1,6 +1,7 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.kv.KeyHistory.DeletedKey;
 import io.tenon.api.kv.KeyHistory.Place;
 import java.io.Closeable;
@@ -75,8 +76,8 @@ record BinFile(Path path, Content content, Place first, long lastRevision, Insta
     }
 
     /** Ends a file with so many values. */
-    static byte[] lastRecord(long keys) {
-        return record(new DeletedKey(new Place(END, keys), ByteString.EMPTY));
+    static void end(RecordFile file, long keys) throws IOException {
+        file.addPlain(record(new DeletedKey(new Place(END, keys), ByteString.EMPTY)));
     }
 
     /** Reads one file. Used by one thread. */
@@ -87,10 +88,10 @@ record BinFile(Path path, Content content, Place first, long lastRevision, Insta
         private long keys;
         private boolean damaged;
 
-        Reader(Path path, Runnable onDamage) throws IOException {
+        Reader(Path path, Keyring keyring, Runnable onDamage) throws IOException {
             this.path = path;
             this.onDamage = onDamage;
-            records = new RecordFile.Reader(path);
+            records = new RecordFile.Reader(path, keyring);
         }
 
         boolean isDamaged() {

@@ -84,7 +84,7 @@ final class DeletionRecorder implements Closeable {
         file = files.file;
         bin = files.bin;
         leasedNames = bin.openBeside("leased", LEASED_PART_OF_BIN);
-        purges = new PastPurges(bin.sibling("purges"), bin.purgedRevision());
+        purges = new PastPurges(bin.sibling("purges"), bin.purgedRevision(), bin.keyring());
         missed = files.missed;
         deletedGroups = file.groups();
         groups = deletedGroups.all();
@@ -322,10 +322,20 @@ final class DeletionRecorder implements Closeable {
 
     /** Removes the values that are too old. */
     void expire(Instant now) throws IOException {
-        bin.trim(now);
-        leasedNames.trim(now);
-        earlier.bin().trim(now);
-        changes().bin().trim(now);
+        for (RecycleBin each : bins()) {
+            each.trim(now);
+        }
+    }
+
+    /** Callable from any thread. */
+    List<RecycleBin> bins() {
+        return List.of(bin, leasedNames, earlier.bin(), changes().bin());
+    }
+
+    /** Rewrites the files beside the bins with the current key. Durable on return. */
+    void rewriteRecords() throws IOException {
+        purges.rewrite();
+        file.rewrite(deletedGroups);
     }
 
     /** Returns the number of saved keys that have a line. The others are saved too, because each may be the second deletion of a key. */

@@ -2,11 +2,13 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.history.DeletedGroup.Request;
 import io.tenon.api.history.DeletedGroup.Undone;
 import io.tenon.history.DeletedGroups.Cause;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.history.DeletedGroups.Marks;
+import io.tenon.spi.encryption.DataKey;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -43,25 +45,27 @@ final class GroupFile implements Closeable {
 
     private final Path path;
     private final DeletedGroups groups;
+    private final Keyring keyring;
     private RecordFile file;
     private long currentBytes;
     /** {@link DeletedGroups#removals} when the file was written anew. */
     private long writtenRemovals;
     private long writtenDroppedRevision;
 
-    private GroupFile(Path path, DeletedGroups groups) throws IOException {
+    private GroupFile(Path path, DeletedGroups groups, Keyring keyring) throws IOException {
         this.path = path;
+        this.keyring = keyring;
         this.groups = groups;
         writtenDroppedRevision = groups.droppedRevision();
         file = write(groups);
     }
 
-    static GroupFile open(Path folder) throws IOException {
+    static GroupFile open(Path folder, Keyring keyring) throws IOException {
         Path path = folder.resolve("deletions");
         Map<Long, Group> saved = new LinkedHashMap<>();
         long next = 1;
         if (Files.exists(path)) {
-            try (RecordFile.Reader reader = new RecordFile.Reader(path)) {
+            try (RecordFile.Reader reader = new RecordFile.Reader(path, keyring)) {
                 for (Optional<byte[]> record = reader.next(); record.isPresent(); record = reader.next()) {
                     DataInputStream fields = new DataInputStream(new ByteArrayInputStream(record.get()));
                     long number = fields.readLong();
@@ -84,7 +88,7 @@ final class GroupFile implements Closeable {
             groups.noteDropped(RecordFile.last(dropped, Long.BYTES).map(record -> ByteBuffer.wrap(record).getLong())
                     .orElseGet(() -> saved.values().stream().mapToLong(Group::lastRevision).max().orElse(0)));
         }
-        return new GroupFile(path, groups);
+        return new GroupFile(path, groups, keyring);
     }
 
     /** The groups as the file has them; the recorder changes them. */
@@ -99,7 +103,7 @@ final class GroupFile implements Closeable {
             writtenDroppedRevision = now.droppedRevision();
         }
         Path unfinished = path.resolveSibling("deletions.tmp");
-        RecordFile written = RecordFile.create(unfinished);
+        RecordFile written = RecordFile.create(unfinished, keyring.current());
         try {
             written.add(ByteBuffer.allocate(Long.BYTES).putLong(now.nextNumber() - 1).array());
             for (Group group : now.all()) {
@@ -147,13 +151,19 @@ final class GroupFile implements Closeable {
 
     /** Removals are durable on return, and additions are written. */
     void flush(DeletedGroups now) throws IOException {
-        if (now.removals() != writtenRemovals || file.sizeBytes() > SMALL_BYTES + 2 * currentBytes) {
-            RecordFile old = file;
-            file = write(now);
-            old.close();
+        if (now.removals() != writtenRemovals || file.sizeBytes() > SMALL_BYTES + 2 * currentBytes
+                || !file.keyId().equals(keyring.current().map(DataKey::id))) {
+            rewrite(now);
         } else {
             file.flush();
         }
+    }
+
+    /** Writes the file anew, with the current key. Durable on return. */
+    void rewrite(DeletedGroups now) throws IOException {
+        RecordFile old = file;
+        file = write(now);
+        old.close();
     }
 
     /** Additions are durable on return. */

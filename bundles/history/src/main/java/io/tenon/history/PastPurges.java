@@ -1,6 +1,7 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.history.RestoreRequest.Revisions;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
@@ -25,7 +26,10 @@ final class PastPurges {
     private static final int FILTER_BITS = 256;
 
     private final Path path;
+    private final Keyring keyring;
     private volatile List<Removed> purges;
+    /** The {@link RecycleBin#purgedRevision} that {@link #purges} describe. */
+    private long savedRevision;
 
     /** The values that one purge removes. Not changed after {@link PastPurges#add}. */
     static final class Removed {
@@ -56,12 +60,13 @@ final class PastPurges {
     }
 
     /** @param purgedRevision that of the bin. If the file ends earlier, it is damaged or an earlier release has purged, so any value may be gone */
-    PastPurges(Path path, long purgedRevision) throws IOException {
+    PastPurges(Path path, long purgedRevision, Keyring keyring) throws IOException {
         this.path = path;
+        this.keyring = keyring;
         List<Removed> found = new ArrayList<>();
         long describedRevision = 0;
         if (Files.exists(path)) {
-            try (RecordFile.Reader reader = new RecordFile.Reader(path)) {
+            try (RecordFile.Reader reader = new RecordFile.Reader(path, keyring)) {
                 for (Optional<byte[]> record = reader.next(); record.isPresent(); record = reader.next()) {
                     ByteBuffer fields = ByteBuffer.wrap(record.get());
                     if (fields.remaining() == Long.BYTES) {
@@ -78,6 +83,7 @@ final class PastPurges {
             found.add(new Removed().add(0, purgedRevision, all));
         }
         purges = List.copyOf(found);
+        savedRevision = Math.max(describedRevision, purgedRevision);
     }
 
     /** The bit of each folder that a key or a prefix is in. */
@@ -96,9 +102,9 @@ final class PastPurges {
     /**
      * Records a purge before it removes values. The record is durable on return.
      *
-     * @param savedRevision becomes the {@link RecycleBin#purgedRevision}
+     * @param revision becomes the {@link RecycleBin#purgedRevision}
      */
-    void add(Removed removed, long savedRevision) throws IOException {
+    void add(Removed removed, long revision) throws IOException {
         List<Removed> all = new ArrayList<>(purges);
         if (removed.lastRevision > 0) {
             all.add(removed);
@@ -106,9 +112,22 @@ final class PastPurges {
         while (all.size() > MAX_PURGES) {
             all.addFirst(new Removed().add(all.removeFirst()).add(all.removeFirst()));
         }
-        RecordFile.replace(path, Stream.concat(all.stream().map(Removed::record), Stream.of(ByteBuffer.allocate(Long.BYTES).putLong(savedRevision).array()))
-                .toList());
+        write(all, revision);
+    }
+
+    /** Writes the file anew, with the current key. Durable when the caller has synced the folder. */
+    void rewrite() throws IOException {
+        Files.deleteIfExists(path.resolveSibling(path.getFileName() + ".tmp"));
+        if (Files.exists(path)) {
+            write(purges, savedRevision);
+        }
+    }
+
+    private void write(List<Removed> all, long revision) throws IOException {
+        RecordFile.replace(path, Stream.concat(all.stream().map(Removed::record), Stream.of(ByteBuffer.allocate(Long.BYTES).putLong(revision).array()))
+                .toList(), keyring.current());
         purges = List.copyOf(all);
+        savedRevision = revision;
     }
 
     /** Empty if no purged key with one of these prefixes existed in the span. Otherwise the last revision of such values. */

@@ -1,13 +1,18 @@
 package io.tenon.history;
 
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.encryption.Keyring;
+import io.tenon.spi.encryption.BrokenSealException;
+import io.tenon.spi.encryption.DataKey;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,23 +27,27 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
- * A file to which records are appended, each with its length and a checksum ({@code docs/formats/history.md}). Only the node's user can read it. Used by one
- * thread at a time.
+ * A file to which records are appended, each with its length and a checksum ({@code docs/formats/history.md}). Only the node's user can read it. A file with
+ * clients' data is written with the current key, if there is one, and has no other key. Files that have only numbers stay plain. Used by one thread at a time.
  */
 final class RecordFile implements Closeable {
     static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
     private static final byte[] MAGIC = "tenon history 1\n".getBytes(StandardCharsets.US_ASCII);
     private static final int HEAD_BYTES = 2 * Integer.BYTES;
     private static final int BUFFER_BYTES = 64 << 10;
+    /** The bit in the length of a record that marks its content as sealed. */
+    private static final int SEALED = Integer.MIN_VALUE;
 
     private final FileChannel file;
+    private final Optional<DataKey> key;
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     /** Of complete records. */
     private long writtenBytes;
 
     /** @param file is at the end of its valid bytes */
-    RecordFile(FileChannel file, long validBytes) {
+    RecordFile(FileChannel file, long validBytes, Optional<DataKey> key) {
         this.file = file;
+        this.key = key;
         writtenBytes = validBytes;
         clearBuffer();
     }
@@ -50,16 +59,26 @@ final class RecordFile implements Closeable {
         }
     }
 
-    /** Begins a new file, in the place of one that is there. */
+    /** Begins a new file of numbers, in the place of one that is there. */
     static RecordFile create(Path path) throws IOException {
-        Files.deleteIfExists(path);
-        return new RecordFile(FileChannel.open(path, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWNER_ONLY), 0);
+        return create(path, Optional.empty());
     }
 
-    /** Replaces a file as a whole. The new one is durable on return. */
+    /** Begins a new file whose records are sealed with this key, in the place of one that is there. */
+    static RecordFile create(Path path, Optional<DataKey> key) throws IOException {
+        Files.deleteIfExists(path);
+        return new RecordFile(FileChannel.open(path, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWNER_ONLY), 0, key);
+    }
+
+    /** Replaces a file of numbers as a whole. The new one is durable on return. */
     static void replace(Path path, List<byte[]> records) throws IOException {
+        replace(path, records, Optional.empty());
+    }
+
+    /** As {@link #replace(Path, List)}, and seals the records with this key. */
+    static void replace(Path path, List<byte[]> records, Optional<DataKey> key) throws IOException {
         Path unfinished = path.resolveSibling(path.getFileName() + ".tmp");
-        try (RecordFile file = create(unfinished)) {
+        try (RecordFile file = create(unfinished, key)) {
             for (byte[] record : records) {
                 file.add(record);
             }
@@ -68,7 +87,7 @@ final class RecordFile implements Closeable {
         DurableFiles.rename(unfinished, path);
     }
 
-    /** Continues a file behind its last valid record. */
+    /** Continues a file of numbers behind its last valid record. */
     static RecordFile append(Path path, long validBytes) throws IOException {
         if (validBytes < MAGIC.length) {
             return create(path);
@@ -76,20 +95,34 @@ final class RecordFile implements Closeable {
         FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE);
         file.truncate(validBytes);
         file.position(validBytes);
-        return new RecordFile(file, validBytes);
+        return new RecordFile(file, validBytes, Optional.empty());
     }
 
     /** Adds a record, which readers may see only after {@link #flush}. */
     void add(byte[] record) throws IOException {
+        if (key.isPresent()) {
+            add(key.get().compressAndSeal(ByteBuffer.wrap(record), context(sizeBytes())), SEALED);
+        } else {
+            addPlain(record);
+        }
+    }
+
+    /** As {@link #add(byte[])}, for numbers that {@link #last} has to find without a key. */
+    void addPlain(byte[] record) throws IOException {
+        add(record, 0);
+    }
+
+    private void add(byte[] record, int mark) throws IOException {
+        int markedLength = record.length | mark;
         int recordBytes = HEAD_BYTES + record.length;
         if (recordBytes > buffer.remaining()) {
             flush();
         }
-        int checksum = checksum(sizeBytes(), record);
+        int checksum = checksum(sizeBytes(), markedLength, record);
         if (recordBytes > buffer.remaining()) {
-            write(ByteBuffer.allocate(recordBytes).putInt(record.length).putInt(checksum).put(record).flip());
+            write(ByteBuffer.allocate(recordBytes).putInt(markedLength).putInt(checksum).put(record).flip());
         } else {
-            buffer.putInt(record.length).putInt(checksum).put(record);
+            buffer.putInt(markedLength).putInt(checksum).put(record);
         }
     }
 
@@ -121,6 +154,11 @@ final class RecordFile implements Closeable {
         return writtenBytes + buffer.position();
     }
 
+    /** The id of the key that seals the records; empty if they are plain. */
+    Optional<String> keyId() {
+        return key.map(DataKey::id);
+    }
+
     /** Drops records that were not flushed. */
     @Override
     public void close() throws IOException {
@@ -128,14 +166,19 @@ final class RecordFile implements Closeable {
     }
 
     /** The place of a record is part of its checksum, so a record that was copied or moved is damaged, too. */
-    private static int checksum(long atBytes, byte[] record) {
+    private static int checksum(long atBytes, int markedLength, byte[] record) {
         CRC32C crc = new CRC32C();
-        crc.update(ByteBuffer.allocate(Long.BYTES + Integer.BYTES).putLong(atBytes).putInt(record.length).flip());
+        crc.update(ByteBuffer.allocate(Long.BYTES + Integer.BYTES).putLong(atBytes).putInt(markedLength).flip());
         crc.update(record);
         return (int) crc.getValue();
     }
 
-    /** The last record, if it is valid and has this length. */
+    /** A sealed record opens only at its place, and only in a file of this bundle. */
+    private static byte[] context(long atBytes) {
+        return ByteBuffer.allocate(MAGIC.length + Long.BYTES).put(MAGIC).putLong(atBytes).array();
+    }
+
+    /** The last record, if it is valid, is plain and has this length. */
     static Optional<byte[]> last(Path path, int length) throws IOException {
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
             long atBytes = file.size() - HEAD_BYTES - length;
@@ -149,7 +192,7 @@ final class RecordFile implements Closeable {
             int expected = end.getInt();
             byte[] record = new byte[length];
             end.get(record);
-            return checksum(atBytes, record) == expected ? Optional.of(record) : Optional.empty();
+            return checksum(atBytes, length, record) == expected ? Optional.of(record) : Optional.empty();
         }
     }
 
@@ -157,40 +200,72 @@ final class RecordFile implements Closeable {
     static final class Reader implements Closeable {
         private final DataInputStream file;
         private final long fileBytes;
+        private final Keyring keyring;
+        /** Kept, because the keyring may drop it when the file has been replaced. */
+        private Optional<DataKey> key = Optional.empty();
         private long validBytes;
         private boolean damaged;
 
+        /** Reads a file of numbers. */
         Reader(Path path) throws IOException {
-            fileBytes = Files.size(path);
-            file = new DataInputStream(new BufferedInputStream(Files.newInputStream(path), BUFFER_BYTES));
+            this(path, new Keyring());
+        }
+
+        Reader(Path path, Keyring keyring) throws IOException {
+            this.keyring = keyring;
+            // The size is that of the open file, because another thread may replace the file under this name.
+            SeekableByteChannel channel = Files.newByteChannel(path);
+            fileBytes = channel.size();
+            file = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel), BUFFER_BYTES));
             damaged = !Arrays.equals(file.readNBytes(MAGIC.length), MAGIC);
             validBytes = damaged ? 0 : MAGIC.length;
         }
 
-        /** Empty at the end, and where {@link #isDamaged}. */
+        /**
+         * Empty at the end, and where {@link #isDamaged}.
+         *
+         * @throws io.tenon.api.encryption.MissingKeyException the record is intact, but the keyring lacks its key
+         */
         Optional<byte[]> next() throws IOException {
             if (damaged || validBytes == fileBytes) {
                 return Optional.empty();
             }
             Optional<byte[]> record = read();
             damaged = record.isEmpty();
-            record.ifPresent(valid -> validBytes += HEAD_BYTES + valid.length);
             return record;
         }
 
         private Optional<byte[]> read() throws IOException {
             try {
-                int length = file.readInt();
+                int markedLength = file.readInt();
+                int length = markedLength & ~SEALED;
                 int expected = file.readInt();
-                if (length < 0 || length > fileBytes - validBytes - HEAD_BYTES) {
+                if (length > fileBytes - validBytes - HEAD_BYTES) {
                     return Optional.empty();
                 }
                 byte[] record = new byte[length];
                 file.readFully(record);
-                return checksum(validBytes, record) == expected ? Optional.of(record) : Optional.empty();
-            } catch (EOFException cut) {
+                if (checksum(validBytes, markedLength, record) != expected) {
+                    return Optional.empty();
+                }
+                byte[] content = markedLength == length ? record : open(ByteBuffer.wrap(record));
+                validBytes += HEAD_BYTES + length;
+                return Optional.of(content);
+            } catch (EOFException | BrokenSealException cutOrChanged) {
                 return Optional.empty();
             }
+        }
+
+        private byte[] open(ByteBuffer sealed) throws IOException {
+            if (key.isEmpty()) {
+                key = Optional.of(keyring.find(Keyring.idOf(sealed)));
+            }
+            return key.get().open(sealed, context(validBytes));
+        }
+
+        /** True if the first record is intact, and has the current key or is plain without one. Called before {@link #next}. */
+        boolean hasCurrentKey() throws IOException {
+            return next().isPresent() && key.map(DataKey::id).equals(keyring.current().map(DataKey::id));
         }
 
         /** The file continues with bytes that are no valid record: it was cut off or changed. */

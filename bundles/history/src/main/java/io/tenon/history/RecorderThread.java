@@ -3,6 +3,7 @@ package io.tenon.history;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.history.RestoreRequest.Mode;
 import io.tenon.api.loop.LoopHost;
 import io.tenon.spi.history.HistoryKeeper;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives the recorder its work in turn, on a thread that may block. There is no thread while there is nothing to record. Thread-safe; only {@link #await},
- * {@link #awaitRecorded}, {@link #purge}, {@link #mark} and {@link #close} wait.
+ * {@link #awaitRecorded}, {@link #purge}, {@link #followKey}, {@link #mark} and {@link #close} wait.
  */
 final class RecorderThread {
     private static final Logger LOG = LoggerFactory.getLogger(RecorderThread.class);
@@ -65,6 +66,11 @@ final class RecorderThread {
     /** Work of the recorder. */
     private interface Task {
         void run(Opened open) throws IOException, InterruptedException;
+    }
+
+    /** Work of the recorder for which a caller waits. */
+    private interface Call<T> {
+        T run(Opened open) throws IOException;
     }
 
     /** Opens the files. */
@@ -109,16 +115,16 @@ final class RecorderThread {
         return config.dataDirectory().resolve(HistoryKeeper.FOLDER);
     }
 
-    static Opened open(Interpretation interpretation, NodeRequests node, NodeConfig config) throws IOException {
+    static Opened open(Interpretation interpretation, NodeRequests node, NodeConfig config, Keyring keyring) throws IOException {
         Path folder = folder(config);
         Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         RecycleBinWarnings.of(config).forEach(LOG::warn);
         BinLimits limits = new BinLimits(config, InstantSource.system());
-        RecycleBin bin = RecycleBin.open(folder.resolve("bin"), () -> limits.part(1));
-        var earlier = new EarlierVersions(interpretation, RecycleBin.open(folder.resolve("earlier"), () -> limits.part(EARLIER_PART_OF_BIN)),
-                RecycleBin.open(folder.resolve("changes"), () -> limits.part(CHANGES_PART_OF_BIN)));
+        RecycleBin bin = RecycleBin.open(folder.resolve("bin"), () -> limits.part(1), keyring);
+        var earlier = new EarlierVersions(interpretation, RecycleBin.open(folder.resolve("earlier"), () -> limits.part(EARLIER_PART_OF_BIN), keyring),
+                RecycleBin.open(folder.resolve("changes"), () -> limits.part(CHANGES_PART_OF_BIN), keyring));
         RevisionTimes times = new RevisionTimes(folder, RevisionTimes.MOST_FILE_BYTES);
-        var files = new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder));
+        var files = new DeletionRecorder.Files(times, GroupFile.open(folder, keyring), bin, new MissedRevisions(folder));
         return new Opened(new DeletionRecorder(interpretation.history(), () -> leases(node), files, earlier), times, bin);
     }
 
@@ -216,19 +222,43 @@ final class RecorderThread {
 
     /** Purges after the work that waits, and blocks until that is done. */
     KeyPurge purge(PurgeTarget target, Mode mode) throws IOException, InterruptedException {
-        CompletableFuture<KeyPurge> purged = new CompletableFuture<>();
+        return call(open -> open.recorder.purge(target, mode));
+    }
+
+    /**
+     * Rewrites the files with the current key, and blocks until that is durable. Only this thread writes files, and no task leaves one unfinished. So a file
+     * either is listed here or gets the current key at once. Each file is a task of its own, because a compaction waits only briefly for its values to be saved.
+     */
+    void followKey() throws IOException, InterruptedException {
+        DeletionRecorder recorder = await().recorder;
+        call(_ -> {
+            recorder.rewriteRecords();
+            return recorder;
+        });
+        for (RecycleBin bin : recorder.bins()) {
+            for (Path file : call(_ -> bin.beginKeyChange())) {
+                call(_ -> {
+                    bin.followKey(file);
+                    return file;
+                });
+            }
+        }
+    }
+
+    private <T> T call(Call<T> work) throws IOException, InterruptedException {
+        CompletableFuture<T> done = new CompletableFuture<>();
         boolean taken = add(open -> {
             try {
-                purged.complete(open.recorder.purge(target, mode));
+                done.complete(work.run(open));
             } catch (IOException | RuntimeException failure) {
-                purged.completeExceptionally(failure);
+                done.completeExceptionally(failure);
             }
         });
         if (!taken) {
             throw unusable("the bundle history stops");
         }
         try {
-            return purged.get();
+            return done.get();
         } catch (ExecutionException failed) {
             throw new IOException(failed.getCause().toString(), failed);
         }

@@ -2,6 +2,7 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Refusal;
+import io.tenon.api.RefusedException;
 import io.tenon.api.Reply;
 import io.tenon.api.Slot;
 import io.tenon.api.StatusCode;
@@ -12,6 +13,7 @@ import io.tenon.api.call.ClientCalls;
 import io.tenon.api.cluster.Cluster;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.contract.Contracts;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.history.ChangeAuthors;
 import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.DeletedGroup;
@@ -34,6 +36,7 @@ import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.proposal.Proposals;
 import io.tenon.api.swap.EngineSwaps;
 import io.tenon.history.DeletedGroups.Group;
+import io.tenon.spi.encryption.KeyFollower;
 import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.history.KeyInterpreter;
@@ -73,8 +76,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Restores keys for the shell and others, and connects the parts of this bundle. Thread-safe. */
-@Component(service = {KeyRecovery.class, HistoryKeeper.class, MetricSource.class, PeerEndpoint.class}, immediate = true)
-public final class RecoveryService implements KeyRecovery, HistoryKeeper, MetricSource, PeerEndpoint {
+@Component(service = {KeyRecovery.class, HistoryKeeper.class, KeyFollower.class, MetricSource.class, PeerEndpoint.class}, immediate = true)
+public final class RecoveryService implements KeyRecovery, HistoryKeeper, KeyFollower, MetricSource, PeerEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryService.class);
     private static final Duration DELETED_LISTING_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration RESTORE_LISTING_TIMEOUT = Duration.ofSeconds(30);
@@ -111,7 +114,7 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
                            @Reference Contracts contracts, @Reference(target = Slot.TARGET) ClientCalls calls, @Reference LocalMember self,
                            @Reference(target = Slot.TARGET) PeerBook book, @Reference(target = Slot.TARGET) PeerCalls peerCalls,
                            @Reference(target = Slot.TARGET) PeerLinks links, @Reference(target = Slot.TARGET) EngineSwaps swaps,
-                           @Reference(target = Slot.TARGET) Cluster cluster) {
+                           @Reference(target = Slot.TARGET) Cluster cluster, @Reference Keyring keyring) {
         this.calls = calls;
         history = new RetryingHistory(keyspace);
         authors = contracts.slot(ChangeAuthors.class);
@@ -120,7 +123,7 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
         folder = RecorderThread.folder(config);
         gapAge = Collections.max(List.of(MIN_GAP_AGE, config.duration("tenon-recycle-bin-age")));
         Interpretation interpretation = new Interpretation(this::interpreter, history, node::read);
-        recorder = new RecorderThread(host, () -> RecorderThread.open(interpretation, node, config));
+        recorder = new RecorderThread(host, () -> RecorderThread.open(interpretation, node, config, keyring));
         purge = new ClusterPurge(new ClusterPurge.Member(config.name(), config.dataDirectory().toAbsolutePath(), this::awaitDeletions,
                 this::archive, this::snapshotsForRestore, () -> config.flags().getOrDefault("tenon-snapshot-dir", ""), swaps::previous,
                 () -> archives.isEmpty() && ClusterPurge.asksForBackup(config.flags())),
@@ -192,6 +195,23 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, Metric
     @Override
     public CompletionStage<?> compacting(long revision) {
         return recorder.save(revision);
+    }
+
+    @Override
+    public String folder() {
+        return folder.getFileName().toString();
+    }
+
+    @Override
+    public void rewrite() throws IOException {
+        try {
+            recorder.followKey();
+        } catch (RefusedException unusable) {
+            throw new IOException(unusable.getMessage(), unusable);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the rewriting of the recycle bin was interrupted", stopping);
+        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.history.KeyRecovery;
 import io.tenon.api.kv.KeyHistory.DeletedKey;
 import io.tenon.api.kv.KeyHistory.Place;
@@ -55,6 +56,7 @@ final class RecycleBin {
 
     private final Path folder;
     private final Supplier<Limits> limits;
+    private final Keyring keyring;
     private volatile List<BinFile> parts;
     /** Of {@link #parts}. */
     private volatile RevisionSpans<BinFile> spans;
@@ -75,9 +77,10 @@ final class RecycleBin {
         }
     }
 
-    private RecycleBin(Path folder, Supplier<Limits> limits, List<BinFile> found) throws IOException {
+    private RecycleBin(Path folder, Supplier<Limits> limits, Keyring keyring, List<BinFile> found) throws IOException {
         this.folder = folder;
         this.limits = limits;
+        this.keyring = keyring;
         publish(found);
         complete = new CompleteRevisions(folder, filesUpTo(found));
         Path purged = folder.resolve(PURGED);
@@ -99,34 +102,43 @@ final class RecycleBin {
         return revision -> all.stream().filter(part -> part.content() == Content.VALUES && part.lastRevision() <= revision).count();
     }
 
+    /** Opens a bin without encryption. */
     static RecycleBin open(Path folder, Limits limits) throws IOException {
-        return open(folder, () -> limits);
+        return open(folder, () -> limits, new Keyring());
     }
 
-    /** As {@link #open(Path, Limits)}, with limits that follow the quota. */
-    static RecycleBin open(Path folder, Supplier<Limits> limits) throws IOException {
+    /** @param limits follow the quota */
+    static RecycleBin open(Path folder, Supplier<Limits> limits, Keyring keyring) throws IOException {
         Files.createDirectories(folder);
-        for (Content content : Content.values()) {
-            Files.deleteIfExists(folder.resolve(content.unfinished()));
-        }
+        deleteUnfinished(folder);
         List<BinFile> found = new ArrayList<>();
         try (Stream<Path> files = Files.list(folder)) {
             for (Path path : files.toList()) {
                 BinFile.of(path).ifPresent(found::add);
             }
         }
-        RecycleBin bin = new RecycleBin(folder, limits, found);
+        RecycleBin bin = new RecycleBin(folder, limits, keyring, found);
         bin.trim(Instant.EPOCH); // no value is too old yet: the clock may be wrong until the machine has asked a time server
         return bin;
     }
 
+    private static void deleteUnfinished(Path folder) throws IOException {
+        for (Content content : Content.values()) {
+            Files.deleteIfExists(folder.resolve(content.unfinished()));
+        }
+    }
+
     /** Opens a bin in the folder beside this one, with the same age and a part of the size. */
     RecycleBin openBeside(String name, int part) throws IOException {
-        return open(sibling(name), () -> new Limits(limits.get().bytes / part, limits.get().age));
+        return open(sibling(name), () -> new Limits(limits.get().bytes / part, limits.get().age), keyring);
     }
 
     Path sibling(String name) {
         return folder.resolveSibling(name);
+    }
+
+    Keyring keyring() {
+        return keyring;
     }
 
     KeyRecovery.BinSize size() {
@@ -262,11 +274,43 @@ final class RecycleBin {
         }
     }
 
+    /** Removes what a failed write has left, and lists the files for {@link #followKey}. No {@link Writer} may be open. */
+    List<Path> beginKeyChange() throws IOException {
+        deleteUnfinished(folder);
+        DurableFiles.sync(folder);
+        return parts.stream().map(BinFile::path).toList();
+    }
+
+    /**
+     * Rewrites a file with the current key, unless it has that key or was removed since. As a purge does, this removes the unreadable rest of a damaged file.
+     * Durable on return; after a crash the file has one of the two keys.
+     */
+    void followKey(Path file) throws IOException {
+        Optional<BinFile> part = parts.stream().filter(one -> one.path().equals(file)).findFirst();
+        if (part.isEmpty()) {
+            return;
+        }
+        Optional<BinFile> after;
+        try (RecordFile.Reader records = new RecordFile.Reader(file, keyring)) {
+            after = records.hasCurrentKey() ? part : rewrite(part.get(), _ -> false);
+        } catch (NoSuchFileException removedByOperator) {
+            onLost(part.get());
+            after = Optional.empty();
+        } finally {
+            Files.deleteIfExists(folder.resolve(UNFINISHED));
+        }
+        publish(Stream.concat(parts.stream().filter(one -> !one.path().equals(file)), after.stream()).toList());
+        if (after.isEmpty()) {
+            complete.write(filesUpTo(parts));
+            DurableFiles.sync(folder);
+        }
+    }
+
     /** Empty if no value is left. The file keeps its name and its time, by which it expires. */
     private Optional<BinFile> rewrite(BinFile part, Predicate<DeletedKey> unwanted) throws IOException {
         Path unfinished = folder.resolve(UNFINISHED);
         long keys = 0;
-        try (BinFile.Reader values = reader(part); RecordFile file = RecordFile.create(unfinished)) {
+        try (BinFile.Reader values = reader(part); RecordFile file = RecordFile.create(unfinished, keyring.current())) {
             for (Optional<DeletedKey> key = values.next(); key.isPresent(); key = values.next()) {
                 if (!unwanted.test(key.get())) {
                     file.add(BinFile.record(key.get()));
@@ -280,7 +324,7 @@ final class RecycleBin {
                 Files.delete(part.path());
                 return Optional.empty();
             }
-            file.add(BinFile.lastRecord(keys));
+            BinFile.end(file, keys);
             file.flush();
             Files.setLastModifiedTime(unfinished, FileTime.from(part.time()));
             file.sync();
@@ -290,7 +334,7 @@ final class RecycleBin {
     }
 
     private BinFile.Reader reader(BinFile part) throws IOException {
-        return new BinFile.Reader(part.path(), () -> onLost(part));
+        return new BinFile.Reader(part.path(), keyring, () -> onLost(part));
     }
 
     private void onLost(BinFile part) {
@@ -386,7 +430,7 @@ final class RecycleBin {
                 if (DiskSpace.of(folder).usableBytes() < FREE_BYTES) {
                     throw new IOException("the disk has less than " + (FREE_BYTES >> 20) + " MiB left");
                 }
-                file = Optional.of(RecordFile.create(unfinished));
+                file = Optional.of(RecordFile.create(unfinished, keyring.current()));
                 first = key.place();
                 keys = 0;
             }
@@ -400,7 +444,7 @@ final class RecycleBin {
                 return;
             }
             try (RecordFile full = file.get()) {
-                full.add(BinFile.lastRecord(keys));
+                BinFile.end(full, keys);
                 full.sync();
                 file = Optional.empty();
                 Path path = folder.resolve(BinFile.name(content, first, lastRevision));
@@ -412,7 +456,7 @@ final class RecycleBin {
                 oldest = oldest.or(() -> Optional.of(path));
                 List<BinFile> all = new ArrayList<>(parts);
                 all.removeIf(part -> part.path().equals(path));
-                all.add(new BinFile(path, content, first, lastRevision, Instant.now(), full.sizeBytes(), keys));
+                all.add(new BinFile(path, content, first, lastRevision, Files.getLastModifiedTime(path).toInstant(), full.sizeBytes(), keys));
                 publish(all);
             }
             trim(Instant.now());

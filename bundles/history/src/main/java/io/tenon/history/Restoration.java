@@ -101,7 +101,7 @@ final class Restoration {
         installations = interpretation.installations();
         filter = new UndoFilter(request.filter(), installations, options);
         check();
-        spool = new ValueSpool(member.folder());
+        spool = new ValueSpool(member.folder(), member.records().bin().keyring());
         sources = new SourceChoice(member, filter, spool, this.listener);
         // A copy gets another name and replaces nothing, so no client holds it or has released it.
         Leased leased = options.into().filter(into -> !into.equals(prefix())).isPresent() ? Leased.FORCE : options.leased();

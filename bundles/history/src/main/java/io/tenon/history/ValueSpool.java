@@ -2,6 +2,8 @@ package io.tenon.history;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tenon.api.encryption.Keyring;
+import io.tenon.spi.encryption.DataKey;
 import io.tenon.spi.storage.session.DiskSpace;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -9,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
@@ -25,13 +28,17 @@ final class ValueSpool implements Closeable {
     private static final long BYTES_BETWEEN_CHECKS = 16L << 20;
 
     private final Path folder;
+    private final Keyring keyring;
     private Optional<FileChannel> file = Optional.empty();
+    /** Taken with the first value for the file, so that a small restore does not delay a change of the key. */
+    private Optional<Keyring.Use> use = Optional.empty();
     private long heapBytes;
     private long fileBytes;
     private long nextCheckBytes;
 
-    ValueSpool(Path folder) {
+    ValueSpool(Path folder, Keyring keyring) {
         this.folder = folder;
+        this.keyring = keyring;
     }
 
     /** Returns the way to read the value again. Both fail with an {@link UncheckedIOException}. */
@@ -40,14 +47,25 @@ final class ValueSpool implements Closeable {
             heapBytes += value.size();
             return () -> value;
         }
+        use = use.or(() -> Optional.of(keyring.use()));
         long position = fileBytes;
-        int length = value.size();
+        ByteBuffer plain = value.asReadOnlyByteBuffer();
+        ByteBuffer bytes = key().map(key -> ByteBuffer.wrap(key.seal(plain, context(position)))).orElse(plain);
+        int length = bytes.remaining();
         try {
-            write(value.asReadOnlyByteBuffer());
+            write(bytes);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
         return () -> read(position, length);
+    }
+
+    private Optional<DataKey> key() {
+        return use.flatMap(Keyring.Use::key);
+    }
+
+    private static byte[] context(long position) {
+        return ("tenon restore " + position).getBytes(StandardCharsets.US_ASCII);
     }
 
     private void write(ByteBuffer bytes) throws IOException {
@@ -73,16 +91,20 @@ final class ValueSpool implements Closeable {
                     throw new EOFException("the temporary file of the restore ends early");
                 }
             }
+            return UnsafeByteOperations.unsafeWrap(key().isPresent() ? key().get().open(bytes.flip(), context(position)) : bytes.array());
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
-        return UnsafeByteOperations.unsafeWrap(bytes.array());
     }
 
     @Override
     public void close() throws IOException {
-        if (file.isPresent()) {
-            file.get().close();
+        try {
+            if (file.isPresent()) {
+                file.get().close();
+            }
+        } finally {
+            use.ifPresent(Keyring.Use::close);
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.history.ChangeAuthors;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.RestoreRequest.Revisions;
@@ -44,7 +45,7 @@ class ClientChangesTest {
 
     @BeforeEach
     void open() throws IOException {
-        spool = new ValueSpool(folder);
+        spool = new ValueSpool(folder, new Keyring());
     }
 
     @AfterEach

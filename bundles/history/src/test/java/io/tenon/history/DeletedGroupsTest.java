@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.history.DeletedGroup.Request;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.spi.history.HistoryKeeper;
@@ -86,19 +87,19 @@ class DeletedGroupsTest {
 
     @Test
     void groupsAndTheirNumbersSurviveARestart(@TempDir Path folder) throws IOException {
-        try (GroupFile file = GroupFile.open(folder)) {
+        try (GroupFile file = GroupFile.open(folder, new Keyring())) {
             ByteString key = ByteString.copyFrom(new byte[] {'/', 0, (byte) 0xff});
             file.save(file.groups().add(5, new Deletion(7, 1, key, key, HistoryKeeper.Request.KEY, "ann"), Request.RANGE));
             file.save(file.groups().add(6, new Deletion(8, 1, key, key, HistoryKeeper.Request.KEY, "ann"), Request.RANGE));
             file.save(file.groups().add(9, new Deletion(9, 4, key, key, HistoryKeeper.Request.TRANSACTION, ""), Request.TRANSACTION));
             file.flush(file.groups());
-            try (GroupFile again = GroupFile.open(folder)) {
+            try (GroupFile again = GroupFile.open(folder, new Keyring())) {
                 assertEquals(file.groups().all(), again.groups().all());
                 again.groups().removeAll(again.groups().all());
                 again.flush(again.groups());
             }
         }
-        try (GroupFile last = GroupFile.open(folder)) {
+        try (GroupFile last = GroupFile.open(folder, new Keyring())) {
             assertEquals(3, last.groups().nextNumber());
         }
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.RefusedException;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.history.DeletedGroup.Request;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.spi.history.HistoryKeeper;
@@ -45,7 +46,7 @@ class DeletionRecorderTest {
     private DeletionRecorder recorder(RecycleBin bin) throws IOException {
         times = new RevisionTimes(folder, 1 << 20);
         return new DeletionRecorder(new RetryingHistory(history), () -> lease -> lease != ENDED_LEASE,
-                new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder)),
+                new DeletionRecorder.Files(times, GroupFile.open(folder, new Keyring()), bin, new MissedRevisions(folder)),
                         RecordedMember.withoutInterpreter(history, folder));
     }
 

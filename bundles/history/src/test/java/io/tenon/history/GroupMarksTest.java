@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.history.DeletedGroup.Burst;
 import io.tenon.api.history.DeletedGroup.Request;
 import io.tenon.api.history.DeletedGroup.Undone;
@@ -123,7 +124,7 @@ class GroupMarksTest {
         try (InputStream golden = GroupMarksTest.class.getResourceAsStream("/format-3-marks/deletions")) {
             Files.copy(golden, folder.resolve("deletions"));
         }
-        try (GroupFile file = GroupFile.open(folder)) {
+        try (GroupFile file = GroupFile.open(folder, new Keyring())) {
             assertEquals(List.of(Marks.ROUTINE, new Marks(false, Undone.PARTLY, false), new Marks(false, Undone.YES, false), Marks.NONE),
                     marks(file.groups().all()));
             assertTrue(file.groups().nextNumber() == 5 && file.groups().all().getFirst().first().equals(key("pods/n1/a")));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.DeletedGroup.Request;
 import io.tenon.api.history.RestoreItem;
@@ -114,7 +115,7 @@ class InterpretedDeletionsTest {
         bin = RecycleBin.open(folder.resolve("bin"), limits);
         var interpretation = new Interpretation(() -> Optional.of(new ByValue()), history, (_, visitor) -> live.values().forEach(visitor));
         recorder = new DeletionRecorder(history, () -> _ -> true,
-                new DeletionRecorder.Files(new RevisionTimes(folder, 1 << 20), GroupFile.open(folder), bin, new MissedRevisions(folder)),
+                new DeletionRecorder.Files(new RevisionTimes(folder, 1 << 20), GroupFile.open(folder, new Keyring()), bin, new MissedRevisions(folder)),
                 new EarlierVersions(interpretation, RecycleBin.open(folder.resolve("earlier"), limits), RecycleBin.open(folder.resolve("changes"), limits)));
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.RefusedException;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.history.RestoreItem.Outcome;
 import io.tenon.api.history.RestoreRequest.Revisions;
 import io.tenon.wire.mvccpb.KeyValue;
@@ -24,7 +25,7 @@ class KeyTracesTest {
 
     @BeforeEach
     void create(@TempDir Path folder) {
-        traces = new KeyTraces(new ValueSpool(folder), 10_000);
+        traces = new KeyTraces(new ValueSpool(folder, new Keyring()), 10_000);
     }
 
     private static KeyValue version(String value, long created, long written) {

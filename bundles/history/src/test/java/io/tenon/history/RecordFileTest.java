@@ -5,7 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.encryption.Keyring;
+import io.tenon.spi.encryption.DataKey;
+import io.tenon.testkit.TestKey;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,8 +30,12 @@ class RecordFileTest {
     private Path folder;
 
     private Path written() throws IOException {
+        return written(Optional.empty());
+    }
+
+    private Path written(Optional<DataKey> key) throws IOException {
         Path path = folder.resolve("records");
-        try (RecordFile file = RecordFile.create(path)) {
+        try (RecordFile file = RecordFile.create(path, key)) {
             for (String record : RECORDS) {
                 file.add(record.getBytes(StandardCharsets.US_ASCII));
             }
@@ -38,7 +47,7 @@ class RecordFileTest {
     /** The records before the damage; ends with a mark if the reader has noticed that there is one. */
     private static List<String> read(Path path) throws IOException {
         List<String> found = new ArrayList<>();
-        try (RecordFile.Reader reader = new RecordFile.Reader(path)) {
+        try (RecordFile.Reader reader = new RecordFile.Reader(path, Keyring.of(new TestKey(1)))) {
             for (Optional<byte[]> record = reader.next(); record.isPresent(); record = reader.next()) {
                 found.add(new String(record.get(), StandardCharsets.US_ASCII));
             }
@@ -58,11 +67,34 @@ class RecordFileTest {
 
     @Test
     void everyChangedByteIsNoticed() throws IOException {
-        Path path = written();
+        assertChangesAreDamage(written());
+    }
+
+    @Test
+    void changedSealedByteIsDamageAndNoMissingKey() throws IOException {
+        assertChangesAreDamage(written(Optional.of(new TestKey(1))));
+    }
+
+    @Test
+    void brokenSealUnderAValidChecksumIsDamage() throws IOException {
+        Path path = written(Optional.of(new TestKey(1)));
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(path));
+        int length = bytes.getInt(16) & Integer.MAX_VALUE;
+        bytes.array()[24 + length - 1]++;
+        CRC32C checksum = new CRC32C();
+        checksum.update(ByteBuffer.allocate(12).putLong(16).putInt(bytes.getInt(16)).flip());
+        checksum.update(bytes.array(), 24, length);
+        Files.write(path, bytes.putInt(20, (int) checksum.getValue()).array());
+        assertEquals(List.of("DAMAGED"), read(path));
+    }
+
+    private static void assertChangesAreDamage(Path path) throws IOException {
+        assertEquals(RECORDS, read(path));
         byte[] intact = Files.readAllBytes(path);
-        for (int at = 0; at < intact.length; at++) {
+        for (int bit = 0; bit < Byte.SIZE * intact.length; bit++) {
+            int at = bit / Byte.SIZE;
             byte[] changed = intact.clone();
-            changed[at] ^= 0x10;
+            changed[at] ^= (byte) (1 << bit % Byte.SIZE);
             Files.write(path, changed);
             List<String> found = read(path);
             assertEquals("DAMAGED", found.getLast(), "byte " + at);
@@ -115,7 +147,7 @@ class RecordFileTest {
     @Test
     void recordsAfterAFailedWriteAreRead() throws IOException {
         Path path = folder.resolve("full");
-        try (FullDiskChannel disk = new FullDiskChannel(path); RecordFile file = new RecordFile(disk, 0)) {
+        try (FullDiskChannel disk = new FullDiskChannel(path); RecordFile file = new RecordFile(disk, 0, Optional.empty())) {
             for (byte[] lost : List.of(new byte[10], new byte[100_000])) {
                 write(file, KEPT);
                 disk.freeBytes = 5;
@@ -131,7 +163,7 @@ class RecordFileTest {
     @Test
     void fileWhoseFirstWriteFailedIsValidLater() throws IOException {
         Path path = folder.resolve("full");
-        try (FullDiskChannel disk = new FullDiskChannel(path); RecordFile file = new RecordFile(disk, 0)) {
+        try (FullDiskChannel disk = new FullDiskChannel(path); RecordFile file = new RecordFile(disk, 0, Optional.empty())) {
             disk.freeBytes = 5;
             assertThrows(IOException.class, file::flush);
             disk.freeBytes = Integer.MAX_VALUE;

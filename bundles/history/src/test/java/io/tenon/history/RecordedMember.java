@@ -1,6 +1,7 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.spi.history.HistoryKeeper;
@@ -19,26 +20,37 @@ import java.util.Optional;
 final class RecordedMember implements Closeable {
     final PastDeletions history = new PastDeletions();
     private final Path folder;
+    private final Keyring keyring;
     RecorderThread.Opened open;
     long seconds = 100;
     private long revision = 1;
 
     RecordedMember(Path folder) throws IOException {
+        this(folder, new Keyring());
+    }
+
+    RecordedMember(Path folder, Keyring keyring) throws IOException {
         this.folder = folder;
+        this.keyring = keyring;
         open = start();
     }
 
     private RecorderThread.Opened start() throws IOException {
-        RecycleBin bin = RecycleBin.open(folder.resolve("bin"), new RecycleBin.Limits(64 << 20, Duration.ofHours(1)));
+        RecycleBin bin = RecycleBin.open(folder.resolve("bin"), () -> new RecycleBin.Limits(64 << 20, Duration.ofHours(1)), keyring);
         RevisionTimes times = new RevisionTimes(folder, 1 << 20);
-        var files = new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder));
-        return new RecorderThread.Opened(new DeletionRecorder(history, () -> _ -> true, files, withoutInterpreter(history, folder)), times, bin);
+        var files = new DeletionRecorder.Files(times, GroupFile.open(folder, keyring), bin, new MissedRevisions(folder));
+        return new RecorderThread.Opened(new DeletionRecorder(history, () -> _ -> true, files, withoutInterpreter(history, folder, keyring)), times, bin);
     }
 
     static EarlierVersions withoutInterpreter(KeyHistory history, Path folder) throws IOException {
+        return withoutInterpreter(history, folder, new Keyring());
+    }
+
+    private static EarlierVersions withoutInterpreter(KeyHistory history, Path folder, Keyring keyring) throws IOException {
         Interpretation none = new Interpretation(Optional::empty, history, (_, _) -> { }); // no key exists
         RecycleBin.Limits limits = new RecycleBin.Limits(1 << 20, Duration.ofHours(1));
-        return new EarlierVersions(none, RecycleBin.open(folder.resolve("earlier"), limits), RecycleBin.open(folder.resolve("changes"), limits));
+        return new EarlierVersions(none, RecycleBin.open(folder.resolve("earlier"), () -> limits, keyring),
+                RecycleBin.open(folder.resolve("changes"), () -> limits, keyring));
     }
 
     void restart() throws IOException {

@@ -1,6 +1,7 @@
 package io.tenon.history;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.history.ChangeAuthors;
 import io.tenon.api.history.RestoreCounts;
 import io.tenon.api.history.RestoreItem;
@@ -68,7 +69,7 @@ abstract class RestoringMember {
         RevisionTimes times = new RevisionTimes(folder, 1 << 20);
         var earlier = new EarlierVersions(new Interpretation(() -> interpreter, history, this::readRange), RecycleBin.open(folder.resolve("earlier"), limits),
                 RecycleBin.open(folder.resolve("changes"), limits));
-        var files = new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder));
+        var files = new DeletionRecorder.Files(times, GroupFile.open(folder, new Keyring()), bin, new MissedRevisions(folder));
         open = new RecorderThread.Opened(new DeletionRecorder(history, () -> _ -> true, files, earlier), times, bin);
     }
 

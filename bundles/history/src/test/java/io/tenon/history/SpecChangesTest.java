@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.history.DecodedValue;
 import io.tenon.api.history.PurgeRequest;
 import io.tenon.api.history.PurgeResult;
@@ -149,7 +150,7 @@ class SpecChangesTest {
         RevisionTimes times = new RevisionTimes(folder, 1 << 20);
         var earlier = new EarlierVersions(new Interpretation(() -> interpreter, history, this::readRange), RecycleBin.open(folder.resolve("earlier"), limits),
                 RecycleBin.open(folder.resolve("changes"), limits));
-        var files = new DeletionRecorder.Files(times, GroupFile.open(folder), bin, new MissedRevisions(folder));
+        var files = new DeletionRecorder.Files(times, GroupFile.open(folder, new Keyring()), bin, new MissedRevisions(folder));
         open = new RecorderThread.Opened(new DeletionRecorder(history, () -> _ -> true, files, earlier), times, bin);
     }
 
