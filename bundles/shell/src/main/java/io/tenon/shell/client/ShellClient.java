@@ -9,9 +9,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -49,8 +47,9 @@ public final class ShellClient {
             return usageException.exitCode();
         }
         NodeConnection connection;
+        Path socket;
         try {
-            Path socket = socket(asked.nodeSelector());
+            socket = socket(asked.nodeSelector());
             StoppedShell.requestStart(socket, notice -> System.err.println("tenon shell: " + notice));
             connection = connect(socket);
         } catch (IOException unreachable) {
@@ -63,7 +62,8 @@ public final class ShellClient {
                 return all(connection, asked.commands().iterator(), asked.afterFailure());
             }
             // Only a terminal needs the editor and its classes.
-            return System.console() != null && System.console().isTerminal() ? InteractiveShell.run(connection) : read(connection, asked.afterFailure());
+            boolean hasTerminal = System.console() != null && System.console().isTerminal();
+            return hasTerminal ? InteractiveShell.run(connection, socket) : read(connection, asked.afterFailure());
         } catch (IOException gone) {
             System.err.println("tenon shell: " + gone.getMessage());
             return UNREACHABLE;
@@ -153,17 +153,17 @@ public final class ShellClient {
                     .completer((_, line, candidates) -> complete(line.line().substring(0, line.cursor()), candidates))
                     .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true).variable(LineReader.HISTORY_SIZE, HISTORY_LINES)
                     .variable(LineReader.HISTORY_FILE_SIZE, HISTORY_LINES);
-            historyFile().ifPresent(file -> builder.variable(LineReader.HISTORY_FILE, file));
             lines = builder.build();
         }
 
         /** @throws IOException the node closed the connection */
-        static int run(NodeConnection connection) throws IOException {
+        static int run(NodeConnection connection, Path socket) throws IOException {
             // The terminal sends the signal for Ctrl-C. If JLine raised one too, a single key could also discard the next line.
             System.setProperty(TerminalBuilder.PROP_SOFTWARE_SIGNALS, "false");
             // Asking the terminal whether it supports grapheme clusters would delay the prompt, and read the keys that were typed ahead.
             try (Terminal terminal = TerminalBuilder.builder().system(true).encoding(StandardCharsets.UTF_8).graphemeCluster(false).build()) {
-                new InteractiveShell(connection, terminal).readAll();
+                Path home = Path.of(Optional.ofNullable(System.getenv("HOME")).orElse(System.getProperty("user.home", "")));
+                new InteractiveShell(connection, terminal).readAll(new PromptHistory(home, socket));
                 return 0;
             } catch (UncheckedIOException gone) {
                 throw gone.getCause();
@@ -174,9 +174,13 @@ public final class ShellClient {
             return List.of("exit", "quit").contains(line.strip());
         }
 
-        private void readAll() throws IOException {
+        private void readAll(PromptHistory history) throws IOException {
             terminal.handle(Terminal.Signal.INT, _ -> interrupt());
+            Optional<Path> file = history.file();
             while (true) {
+                // The last command may have turned encryption on. The commands since then stay unsaved also if a later one turns it off.
+                file = file.isPresent() ? history.file() : file;
+                file.ifPresentOrElse(path -> lines.setVariable(LineReader.HISTORY_FILE, path), () -> lines.getVariables().remove(LineReader.HISTORY_FILE));
                 try {
                     String line = lines.readLine(prompt);
                     if (isFarewell(line)) {
@@ -222,20 +226,6 @@ public final class ShellClient {
                 return LineReaderBuilder.builder().terminal(terminal).build().readLine("Continue? [y/N] ").strip().matches("(?i)y|yes");
             } catch (UserInterruptException | EndOfFileException declined) {
                 return false;
-            }
-        }
-
-        /** The file is in the user's home folder, and only this user can read it. If it cannot be written, the history ends with the shell. */
-        private static Optional<Path> historyFile() {
-            String home = Optional.ofNullable(System.getenv("HOME")).orElse(System.getProperty("user.home", ""));
-            Path file = Path.of(home, ".tenon_history");
-            try {
-                if (!Files.exists(file)) {
-                    Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-                }
-                return Files.isWritable(file) ? Optional.of(file) : Optional.empty();
-            } catch (IOException | UnsupportedOperationException readOnly) {
-                return Optional.empty();
             }
         }
     }
