@@ -130,6 +130,15 @@ persistence:
   # Empty for the default class.
   storageClass: ""
 
+# Encrypts the data on the volumes. docs/secrets.md has the steps to turn it on, to rotate the key, and to turn it off.
+encryption:
+  # A Secret whose entries are keys of 32 random bytes. The chart never makes it: keep a copy, because the data are lost without the key.
+  existingSecret: ""
+  # The entry with the key for new data. Empty to turn encryption off.
+  keyEntry: key
+  # The entry with the key that the volumes had before the last change of keyEntry. It may stay set.
+  oldKeyEntry: ""
+
 # From 1Gi on, the heap is a quarter of the memory limit. A limit on the processor would delay heartbeats, so there is none.
 resources:
   requests:
@@ -144,7 +153,7 @@ backup:
   keep: 7d
   # A Secret with variables for the target, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
   credentialsSecret: ""
-  # A Secret with the key that encrypts the backup, under the key "key".
+  # A Secret with the key that encrypts the backup, under the key "key". With encryption, a backup and snapshots need it.
   keySecret: ""
   # Snapshots on each member's own volume, such as every: 6h.
   snapshots:

@@ -71,13 +71,19 @@
 {{- if .Values.console.enabled }}
 - --tenon-console-url=https://0.0.0.0:2389
 {{- end }}
+{{- with include "tenon.keyEntry" . }}
+- --tenon-encryption-key-file=/etc/tenon/encryption/{{ . }}
+{{- end }}
+{{- with (.Values.encryption).oldKeyEntry }}
+- --tenon-encryption-old-key-file=/etc/tenon/encryption/{{ . }}
+{{- end }}
 {{- with .Values.backup }}
 {{- if .url }}
 - {{ printf "--tenon-backup-url=%s" .url | quote }}
 - --tenon-backup-keep={{ .keep }}
-{{- if .keySecret }}
-- --tenon-backup-key-file=/etc/tenon/backup-key/key
 {{- end }}
+{{- if and .keySecret (or .url (and (ne .snapshots.every "0s") ($.Values.encryption).existingSecret)) }}
+- --tenon-backup-key-file=/etc/tenon/backup-key/key
 {{- end }}
 {{- if ne .snapshots.every "0s" }}
 - --tenon-snapshot-every={{ .snapshots.every }}

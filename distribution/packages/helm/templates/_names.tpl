@@ -51,6 +51,9 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{/* Not empty if the Job of the setup runs. The values of an older release lack the key. */}}
 {{- define "tenon.setupEnabled" -}}{{ if dig "enabled" true (.Values.setup | default dict) }}true{{ end }}{{- end -}}
 
+{{/* The entry of encryption.existingSecret with the key for new data; empty without encryption. The values of an older release lack the key. */}}
+{{- define "tenon.keyEntry" -}}{{ if (.Values.encryption).existingSecret }}{{ dig "keyEntry" "key" .Values.encryption }}{{ end }}{{- end -}}
+
 {{- define "tenon.clientScheme" -}}{{ .Values.tls.client.enabled | ternary "https" "http" }}{{- end -}}
 {{- define "tenon.peerScheme" -}}{{ .Values.tls.peer.enabled | ternary "https" "http" }}{{- end -}}
 

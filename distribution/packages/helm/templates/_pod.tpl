@@ -117,6 +117,7 @@ spec:
       {{- if .Values.tls.client.enabled }}{{ $_ := set $secrets "client-tls" (include "tenon.clientSecret" .) }}{{ end }}
       {{- if .Values.tls.peer.enabled }}{{ $_ := set $secrets "peer-tls" (include "tenon.peerSecret" .) }}{{ end }}
       {{- with .Values.backup.keySecret }}{{ $_ := set $secrets "backup-key" . }}{{ end }}
+      {{- with (.Values.encryption).existingSecret }}{{ $_ := set $secrets "encryption" . }}{{ end }}
       {{- $trusted := dict }}
       {{- with .Values.tls.client.trustedConfigMap }}{{ $_ := set $trusted "client-trust" . }}{{ end }}
       {{- with .Values.tls.peer.trustedConfigMap }}{{ $_ := set $trusted "peer-trust" . }}{{ end }}

@@ -10,6 +10,21 @@
 {{- fail (printf "extraBundles.names cannot leave out %s: the chart needs the bundles for metrics and storageEngine" .) -}}
 {{- end -}}
 {{- end -}}
+{{- $encryption := .Values.encryption | default dict -}}
+{{- if and $encryption.oldKeyEntry (not $encryption.existingSecret) -}}
+{{- fail "encryption.oldKeyEntry needs encryption.existingSecret" -}}
+{{- end -}}
+{{- if include "tenon.keyEntry" . -}}
+{{- if eq .Values.storageEngine "bolt" -}}
+{{- fail "encryption does not work with storageEngine=bolt, whose file is etcd's own format. Change the engine of existing members with \"rollout storage\" first" -}}
+{{- end -}}
+{{- $hasBackupKey := or .Values.backup.keySecret (contains "--tenon-backup-key-file=" (join " " .Values.extraArgs)) -}}
+{{- if and (or .Values.backup.url (ne .Values.backup.snapshots.every "0s")) (not $hasBackupKey) -}}
+{{- fail "with encryption, backup.url and backup.snapshots need backup.keySecret, so that they are not less protected than the volumes" -}}
+{{- end -}}
+{{- else if and $encryption.existingSecret (not $encryption.oldKeyEntry) -}}
+{{- fail "encryption.keyEntry is empty. To turn encryption off, name the entry of the present key in encryption.oldKeyEntry" -}}
+{{- end -}}
 {{- $ownAuthority := or .Values.tls.client.existingSecret .Values.tls.certManager.issuerRef -}}
 {{- if and .Values.tls.client.requireCertificates (not (and .Values.tls.client.enabled $ownAuthority)) -}}
 {{- fail "tls.client.requireCertificates needs tls.client.enabled, and an authority that can sign for your clients: tls.client.existingSecret or tls.certManager.issuerRef" -}}

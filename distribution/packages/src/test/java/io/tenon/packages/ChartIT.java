@@ -30,7 +30,8 @@ class ChartIT {
             "extraBundles.volume.configMap.name=jars", "extraBundles.names={shell}", "backup.url=s3://backups/prod", "backup.keySecret=key",
             "backup.credentialsSecret=aws", "backup.snapshots.every=6h", ISSUERS, "tls.client.requireCertificates=true",
             "podAntiAffinity=required", "profile=minimal", "storageEngine=rocksdb", "runAsUser=null", "networkPolicy.enabled=true",
-            "restore.from=s3://backups/prod", "rollout.accept=insecure", "rollout.locked={audit}", "rollout.signersConfigMap=keys");
+            "restore.from=s3://backups/prod", "rollout.accept=insecure", "rollout.locked={audit}", "rollout.signersConfigMap=keys",
+            "encryption.existingSecret=at-rest", "encryption.oldKeyEntry=first");
 
     @Test
     void lintPassesWithDefaultsAndWithAllOptions() {
@@ -64,6 +65,31 @@ class ChartIT {
         assertTrue(Manifests.list(chart.container(), "volumeMounts").contains(Map.of("name", "signers", "mountPath", "/etc/tenon/signers", "readOnly", true)));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            maintenance=false                                  | key-file=/etc/tenon/encryption/key
+            encryption.keyEntry=two,encryption.oldKeyEntry=key | key-file=/etc/tenon/encryption/two old-key-file=/etc/tenon/encryption/key
+            encryption.keyEntry=,encryption.oldKeyEntry=two    | old-key-file=/etc/tenon/encryption/two
+            """)
+    void encryptionMountsTheWholeSecretAndNamesItsEntries(String values, String flags) {
+        Manifests chart = Manifests.render(List.of("encryption.existingSecret=at-rest", values));
+        assertEquals(Stream.of(flags.split(" ")).map("--tenon-encryption-"::concat).toList(),
+                chart.arguments().stream().filter(flag -> flag.contains("encryption")).toList());
+        Object volume = Manifests.list(chart.pod(), "volumes").stream().filter(one -> Manifests.at(one, "name").equals("encryption")).findFirst().orElseThrow();
+        assertEquals("at-rest", Manifests.at(volume, "secret.secretName"));
+        assertFalse(volume.toString().contains("items"), volume::toString);
+        assertTrue(Manifests.list(chart.container(), "volumeMounts")
+                .contains(Map.of("name", "encryption", "mountPath", "/etc/tenon/encryption", "readOnly", true)));
+        assertEquals(List.of(chart.one("StatefulSet")), chart.objects().stream().filter(object -> object.toString().contains("at-rest")).toList(),
+                "the Job neither reads nor makes the key");
+    }
+
+    @Test
+    void snapshotsOfEncryptedVolumesGetTheKeyOfTheBackup() {
+        assertTrue(Manifests.render(List.of("encryption.existingSecret=at-rest,backup.snapshots.every=6h,backup.keySecret=key")).arguments()
+                .contains("--tenon-backup-key-file=/etc/tenon/backup-key/key"));
+    }
+
     @Test
     void scalingLeavesThePodsAsTheyAre() {
         assertEquals(Manifests.render(List.of()).pod(), Manifests.render(List.of("replicaCount=5", "members=4")).pod());
@@ -74,8 +100,9 @@ class ChartIT {
     void valuesOfAnOlderChartRenderTheDefaults(@TempDir Path folder) throws IOException {
         Path chart = Manifests.copyChart(folder.resolve("tenon"));
         Files.copy(Path.of("src/test/resources/chart/older-values.yaml"), chart.resolve("values.yaml"), StandardCopyOption.REPLACE_EXISTING);
-        String values = "monitoring.alertRules=true,auth.existingSecret=root," + ISSUERS;
-        assertEquals(Manifests.helm("template", List.of(values)).ok(), Helm.run("template", Manifests.RELEASE, chart.toString(), "--set=" + values).ok());
+        for (String values : List.of("monitoring.alertRules=true,auth.existingSecret=root," + ISSUERS, "encryption.existingSecret=at-rest")) {
+            assertEquals(Manifests.helm("template", List.of(values)).ok(), Helm.run("template", Manifests.RELEASE, chart.toString(), "--set=" + values).ok());
+        }
     }
 
     @Test
@@ -215,6 +242,12 @@ class ChartIT {
             extraBundles.names={-storage-mvstore}  | cannot leave out storage-mvstore
             extraBundles.names={@}                 | /extraBundles/names
             rollout.accept=all                     | /rollout/accept
+            encryption.oldKeyEntry=key             | needs encryption.existingSecret
+            encryption.keyEntry=../root/password   | /encryption/keyEntry
+            encryption.existingSecret=k,encryption.keyEntry= | To turn encryption off
+            encryption.existingSecret=k,storageEngine=bolt | etcd's own format
+            encryption.existingSecret=k,backup.url=s3://b/c | need backup.keySecret
+            encryption.existingSecret=k,backup.snapshots.every=6h | need backup.keySecret
             backup.url=backups                     | /backup/url
             """)
     void unusableValuesAreRefused(String values, String reason) {
