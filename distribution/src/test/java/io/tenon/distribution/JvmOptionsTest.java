@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.servers.CommandResult;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,6 +42,18 @@ class JvmOptionsTest {
         assertEquals(3, command.size(), command.toString());
         command.add("--version");
         CommandResult.of(command, Map.of(), "").ok();
+    }
+
+    @Test
+    void crashIsReportedOnStandardErrorAndLeavesNoFile(@TempDir Path folder) throws IOException {
+        CommandResult crashed = CommandResult.of(List.of("/bin/sh", "-c", "cd \"$0\" && exec \"$@\"", folder.toString(),
+                Path.of(System.getProperty("java.home"), "bin/java").toString(), "@" + Path.of("src/image/conf/jvm.options").toAbsolutePath(),
+                "-Xmx32m", "-XX:AbortVMOnException=java.lang.ClassNotFoundException", "NoSuchClass"), Map.of(), "");
+        assertTrue(crashed.err().contains("A fatal error has been detected") && crashed.err().contains("Native frames"), crashed.err());
+        assertEquals(1, crashed.exitCode(), "without the signal for a core dump");
+        try (Stream<Path> left = Files.list(folder)) {
+            assertEquals(List.of(), left.toList());
+        }
     }
 
     @Test
