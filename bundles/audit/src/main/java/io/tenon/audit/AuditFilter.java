@@ -11,6 +11,7 @@ import io.tenon.api.call.EndedCall;
 import io.tenon.api.cluster.NodeIdentity;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.RetentionWait;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.metrics.MetricSource;
 import io.tenon.api.status.Problem;
@@ -21,7 +22,7 @@ import io.tenon.spi.call.CallPermit;
 import io.tenon.spi.node.StartCheck;
 import io.tenon.spi.state.Handover;
 import io.tenon.spi.transport.LocalMember;
-import java.nio.channels.FileChannel;
+import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -61,12 +62,12 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource, 
 
     /** The kernel registers the local member when it has opened its log, and the service {@link NodeIdentity} only after the start checks. */
     @Activate
-    public AuditFilter(@Reference NodeConfig config, @Reference LocalMember self) {
-        this(config, new NodeIdentity(self.memberId(), self.clusterId()));
+    public AuditFilter(@Reference NodeConfig config, @Reference LocalMember self, @Reference Keyring keyring) {
+        this(config, new NodeIdentity(self.memberId(), self.clusterId()), keyring);
     }
 
-    AuditFilter(NodeConfig config, NodeIdentity identity) {
-        this(config, new AuditLines(identity, config.name(), InstantSource.system()), FileChannel::write, System::nanoTime);
+    AuditFilter(NodeConfig config, NodeIdentity identity, Keyring keyring) {
+        this(config, new AuditLines(identity, config.name(), InstantSource.system()), disk(config, keyring), System::nanoTime);
         // The writer's first line says how the previous writer has ended.
         var _ = takenOver.thenRun(thread::start);
     }
@@ -81,6 +82,17 @@ public final class AuditFilter implements CallFilter, StartCheck, MetricSource, 
         LongSupplier maxBytes = () -> retentions.highest(each -> each.number("tenon-audit-max-bytes"));
         writer = new AuditWriter(queue, lines, new AuditWriter.Output(AuditFolder.of(config), maxBytes, disk), clockNanos);
         thread = Thread.ofPlatform().name("tenon-audit").daemon().unstarted(writer::run);
+    }
+
+    /** {@link AuditFlagCheck} refuses this case early, but a profile or the shell can start the bundle without a flag. */
+    static AuditFiles.Disk disk(NodeConfig config, Keyring keyring) {
+        AuditFolder folder = AuditFolder.of(config);
+        return (file, bytes) -> {
+            if (keyring.current().isPresent() && folder.isIn(config.dataDirectory())) {
+                throw new IOException(AuditFlagCheck.NOT_ENCRYPTED + "; set --tenon-audit-dir");
+            }
+            file.write(bytes);
+        };
     }
 
     /** The next version counts as failing until this writer has ended, so the wait ends only when the disk counts as failing too. */

@@ -2,13 +2,17 @@ package io.tenon.audit;
 
 import io.tenon.api.config.BadFlagException;
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.encryption.KeyFlags;
 import io.tenon.spi.node.FlagCheck;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
 /** Refuses flags with which no audit log could be written, before the node starts. */
 public final class AuditFlagCheck implements FlagCheck {
+    /** The log is meant for other programs, so it is never sealed. */
+    static final String NOT_ENCRYPTED = "the audit log has the names of keys and users and is not encrypted, so it cannot be in an encrypted data directory";
 
     @Override
     public void check(NodeConfig config) {
@@ -19,6 +23,21 @@ public final class AuditFlagCheck implements FlagCheck {
         AuditPolicy.readPrefixes(config.text(AuditPolicy.READS_FLAG));
         if (!config.text("tenon-audit-dir").isEmpty()) {
             checkDirectory(config);
+        }
+        boolean isOn = config.isOn("tenon-audit") || config.isOn("tenon-audit-strict") || !config.text("tenon-audit-dir").isEmpty()
+                || !config.text(AuditPolicy.READS_FLAG).isEmpty();
+        if (isOn && !KeyFlags.source(config).isEmpty()) {
+            checkOutsideOfData(config);
+        }
+    }
+
+    private static void checkOutsideOfData(NodeConfig config) {
+        try {
+            if (AuditFolder.of(config).isIn(config.dataDirectory())) {
+                throw BadFlagException.refused(NOT_ENCRYPTED + "; set --tenon-audit-dir to a directory outside of it");
+            }
+        } catch (IOException unreadable) {
+            throw BadFlagException.refused("--tenon-audit-dir cannot be examined: " + unreadable);
         }
     }
 

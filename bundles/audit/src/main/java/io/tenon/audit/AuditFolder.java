@@ -23,6 +23,15 @@ public record AuditFolder(Path path) {
         return new AuditFolder((given.isEmpty() ? config.dataDirectory().resolve("member/tenon/audit") : Path.of(given)).toAbsolutePath());
     }
 
+    /** True if it is below a directory, by its name or through symbolic links. Neither has to exist. */
+    boolean isIn(Path directory) throws IOException {
+        return withoutLinks(path).startsWith(withoutLinks(directory.toAbsolutePath()));
+    }
+
+    private static Path withoutLinks(Path absolute) throws IOException {
+        return Files.exists(absolute) ? absolute.toRealPath() : withoutLinks(absolute.getParent()).resolve(absolute.getFileName()).normalize();
+    }
+
     /** The files of the log, the oldest first. The writer may delete the oldest ones at any time. */
     public List<Path> files() throws IOException {
         try (Stream<Path> entries = Files.list(path)) {

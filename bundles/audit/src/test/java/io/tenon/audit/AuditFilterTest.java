@@ -25,6 +25,7 @@ import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.RetentionWait;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.status.Problem;
 import io.tenon.spi.call.FilterChain;
 import io.tenon.spi.state.Handover;
@@ -433,7 +434,7 @@ class AuditFilterTest {
 
     @Test
     void handoverOfAnUnknownFormatDoesNotStopTheLog() throws Exception {
-        var filter = new AuditFilter(config(Map.of()), new NodeIdentity(1, 2));
+        var filter = new AuditFilter(config(Map.of()), new NodeIdentity(1, 2), new Keyring());
         filter.takeOver(CompletableFuture.completedStage(Optional.of(new Handover("audit", 99, Map.of()))));
         filter.deactivate();
         assertEquals(Optional.empty(), filter.handover().toCompletableFuture().get(1, TimeUnit.MINUTES));
@@ -463,7 +464,7 @@ class AuditFilterTest {
 
     @Test
     void threadWritesTheRecordsOfAllCallersBeforeItEnds() throws Exception {
-        var filter = new AuditFilter(config(Map.of()), new NodeIdentity(1, 2));
+        var filter = new AuditFilter(config(Map.of()), new NodeIdentity(1, 2), new Keyring());
         chain.add(filter);
         List<Thread> callers = LongStream.range(0, 4).mapToObj(at -> Thread.ofPlatform().start(() -> record(filter, 1 + at * 100, 101 + at * 100))).toList();
         for (Thread caller : callers) {
@@ -479,7 +480,7 @@ class AuditFilterTest {
 
     @Test
     void logIsCompleteBeforeTheNodeStopsItsBundles() throws Exception {
-        var filter = new AuditFilter(config(Map.of()), new NodeIdentity(1, 2));
+        var filter = new AuditFilter(config(Map.of()), new NodeIdentity(1, 2), new Keyring());
         chain.add(filter);
         record(filter, 1, 2);
         chain.stop(System.nanoTime() + 60_000_000_000L);
