@@ -1,6 +1,7 @@
 package io.tenon.audit;
 
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.history.ChangeAuthors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ public record AuditFolder(Path path) {
     /** The directory that the flags name; it may not exist yet. */
     public static AuditFolder of(NodeConfig config) {
         String given = config.text("tenon-audit-dir");
-        return new AuditFolder((given.isEmpty() ? config.dataDirectory().resolve("member/tenon/audit") : Path.of(given)).toAbsolutePath());
+        return new AuditFolder((given.isEmpty() ? config.dataDirectory().resolve(ChangeAuthors.FOLDER) : Path.of(given)).toAbsolutePath());
     }
 
     /** True if it is below a directory, by its name or through symbolic links. Neither has to exist. */

@@ -16,6 +16,8 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface ChangeAuthors {
     /** The limit of one question. */
     int MAX_REVISIONS = 10_000;
+    /** The default place of the records, relative to the data directory. They are never encrypted. */
+    String FOLDER = "member/tenon/audit";
 
     /**
      * The client that has made a revision. The texts may have any characters.

@@ -1,5 +1,6 @@
 package io.tenon.runtime.member.encryption;
 
+import io.tenon.api.history.ChangeAuthors;
 import io.tenon.api.swap.SwapPhase;
 import io.tenon.api.swap.SwapProgress;
 import io.tenon.api.swap.SwapRefusedException;
@@ -12,6 +13,7 @@ import io.tenon.spi.encryption.KeyFollower;
 import io.tenon.spi.history.HistoryKeeper;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -145,6 +147,11 @@ final class FileRewrite {
             try (var entries = Files.newDirectoryStream(folder, "{member.*,tenon.*," + HistoryKeeper.DISPLACED_PREFIX + "*,*.imported}")) {
                 entries.forEach(found::add);
             }
+        }
+        // An encrypted member writes its audit log elsewhere. The earlier records may be evidence, and their bundle may be off.
+        Path audit = data.root().resolve(ChangeAuthors.FOLDER);
+        if (Files.isDirectory(audit, LinkOption.NOFOLLOW_LINKS)) {
+            found.add(audit);
         }
         return found.stream().sorted().toList();
     }
