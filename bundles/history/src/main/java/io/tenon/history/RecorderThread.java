@@ -227,7 +227,7 @@ final class RecorderThread {
 
     /**
      * Rewrites the files with the current key, and blocks until that is durable. Only this thread writes files, and no task leaves one unfinished. So a file
-     * either is listed here or gets the current key at once. Each file is a task of its own, because a compaction waits only briefly for its values to be saved.
+     * either is listed here or gets the current key at once. Each file is a task of its own, because a compaction waits only briefly for its turn.
      */
     void followKey() throws IOException, InterruptedException {
         DeletionRecorder recorder = await().recorder;
