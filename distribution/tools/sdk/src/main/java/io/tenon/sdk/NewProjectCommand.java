@@ -39,7 +39,7 @@ final class NewProjectCommand implements Callable<Integer> {
             "api", List.of("RestApi.java", "RestApiTest.java"),
             "raft-option", List.of("PreferredLeaders.java", "LeaderPolicy.java", "LeaderPolicyTest.java"),
             "command", List.of("PrefixUsage.java", "PrefixUsageTest.java"),
-            "key-provider", List.of("VaultKeys.java", "io.tenon.spi.encryption.KeyProvider", "VaultKeysTest.java"));
+            "key-provider", List.of("VaultKeys.java", "VaultKeysTest.java"));
     private static final int MAX_NAME_LENGTH = 40;
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9]*(-[a-z0-9]+)*");
     private static final Pattern PLACEHOLDER = Pattern.compile("__([a-z]+)__");
@@ -71,7 +71,8 @@ final class NewProjectCommand implements Callable<Integer> {
             files.put(file, fill(text, values));
         }
         for (String file : KINDS.get(kind)) {
-            files.put(folderOf(file, values.get("package")) + "/" + file, fill(template(kind + "/" + file).orElseThrow(), values));
+            String root = file.endsWith("Test.java") ? "src/test/java/" : file.endsWith(".java") ? "src/main/java/" : "src/main/resources/";
+            files.put(root + values.get("package").replace('.', '/') + "/" + file, fill(template(kind + "/" + file).orElseThrow(), values));
         }
         for (Map.Entry<String, String> file : files.entrySet()) {
             Files.createDirectories(folder.resolve(file.getKey()).getParent());
@@ -85,12 +86,6 @@ final class NewProjectCommand implements Callable<Integer> {
                   install -m 644 target/%s.jar %s
                 """, name, shellWord(folder), name, values.get("deploy"));
         return 0;
-    }
-
-    /** A file with the name of a contract lists its providers. */
-    private static String folderOf(String file, String javaPackage) {
-        String root = file.endsWith("Test.java") ? "src/test/java/" : file.endsWith(".java") ? "src/main/java/" : "src/main/resources/";
-        return root + (file.startsWith("io.tenon.") ? "META-INF/services" : javaPackage.replace('.', '/'));
     }
 
     private void validate(String name, List<String> jars) throws IOException {

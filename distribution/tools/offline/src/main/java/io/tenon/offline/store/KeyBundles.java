@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.osgi.framework.BundleException;
 
 /** Finds the cipher and the providers of keys that a server of this installation would use, as {@link Engines} finds an engine. */
-final class KeyBundles {
+public final class KeyBundles {
     private static final String SHIPPED_BUNDLE = "io.tenon.encryption";
 
     private KeyBundles() {
@@ -41,7 +41,7 @@ final class KeyBundles {
         }
     }
 
-    static KeyProvider provider(String scheme) throws IOException {
+    public static KeyProvider provider(String scheme) throws IOException {
         PlannedJars jars = PlannedJars.read(home(), Optional.empty());
         return find(jars, new EngineFramework.Wanted<>(KeyProvider.class, "provider of keys", KeyProvider::scheme, scheme), jars.possibleProviders(KeyProvider.class),
                 "the provider of the keys " + scheme + ":NAME is missing: put its jar into " + InstalledJars.deployFolder(home()));

@@ -58,6 +58,9 @@ public final class CheckJarCommand implements Callable<Integer> {
             + "\"" + LeakVerdict.CLASS_LOADER + "\" accepts class loaders that stay in memory. May be repeated.")
     private List<String> acceptedLeaks = new ArrayList<>();
 
+    @Option(names = "--add-opens", paramLabel = "MODULE/PACKAGE", description = "Open this package of the JDK to the libraries. May be repeated.")
+    private List<String> opened = new ArrayList<>();
+
     @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "115",
             description = "Time limit of the check (default: ${DEFAULT-VALUE}). One step or test may take a third of it.")
     private int timeoutSeconds;
@@ -91,6 +94,9 @@ public final class CheckJarCommand implements Callable<Integer> {
         if (!key.isEmpty() && !key.matches("[a-z0-9-]{2,}:.+")) {
             throw new ParameterException(command.commandLine(), "--key has to be SCHEME:NAME; a scheme has two or more lower-case letters, digits or hyphens");
         }
+        if (!opened.stream().allMatch(name -> name.matches("[\\w.]+/[\\w.]+(=ALL-UNNAMED)?"))) {
+            throw new ParameterException(command.commandLine(), "--add-opens has to be MODULE/PACKAGE, such as java.base/java.nio");
+        }
         if (timeoutSeconds <= 0) {
             throw new ParameterException(command.commandLine(), "--timeout has to be positive");
         }
@@ -101,6 +107,9 @@ public final class CheckJarCommand implements Callable<Integer> {
         JarAnalysis analysis = JarAnalysis.read(jar);
         analysis.check().ifPresent(runner::note);
         try (ScratchInstallation installation = new ScratchInstallation(Path.of(System.getProperty("tenon.home", ".")), flagVariables(analysis))) {
+            for (String name : opened) {
+                installation.addOpens(name.replace("=ALL-UNNAMED", ""));
+            }
             for (int index = 0; index < companions.size(); index++) {
                 installation.deploy(companions.get(index), "with-" + index + ".jar", Map.of());
             }

@@ -36,7 +36,7 @@ final class CheckSteps {
         this.subject = subject;
         this.installation = installation;
         this.runner = runner;
-        member = new ScratchMember(installation);
+        member = new ScratchMember(installation, subject.key().isEmpty() ? List.of() : List.of("--tenon-encryption-key-file=" + subject.key()));
     }
 
     void run() throws IOException, InterruptedException {

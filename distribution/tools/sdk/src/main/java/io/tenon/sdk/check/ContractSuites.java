@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.tenon.cli.image.BundleClassLoader;
 import io.tenon.offline.store.Engines;
+import io.tenon.offline.store.KeyBundles;
 import io.tenon.spi.backup.BackupTarget;
 import io.tenon.spi.backup.BackupTargetProvider;
 import io.tenon.spi.encryption.KeyProvider;
@@ -24,10 +25,8 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -89,21 +88,13 @@ public final class ContractSuites implements TestExecutionListener {
     /** @param reference the scheme and the name */
     private void askForKey(String[] reference) {
         try {
-            KeyProvider keys = provider(KeyProvider.class, KeyProvider::scheme, reference[0]);
+            KeyProvider keys = KeyBundles.provider(reference[0]);
             if (!keys.key(reference[1]).id().equals(keys.key(reference[1]).id())) {
                 end("failed the name " + reference[1] + " gives another key each time, so a member could not read its data after a restart");
             }
-        } catch (IOException | RuntimeException | LinkageError | ServiceConfigurationError failure) {
+        } catch (IOException | RuntimeException | LinkageError failure) {
             end("failed tenon util cannot get the key: " + failure.toString().replaceAll("\\s+", " "));
         }
-    }
-
-    /** Creates a provider that the jar names in META-INF/services, as tenon util does. Its class loader lasts as long as the process. */
-    private static <T> T provider(Class<T> contract, Function<T, String> schemeOf, String scheme) throws IOException {
-        ClassLoader loader = new BundleClassLoader(Path.of(System.getProperty("tenon.home"), "deploy", MemberInspector.JAR_NAME));
-        return ServiceLoader.load(contract, loader).stream().filter(provider -> provider.type().getClassLoader() == loader).map(ServiceLoader.Provider::get)
-                .filter(provider -> schemeOf.apply(provider).equals(scheme)).findFirst()
-                .orElseThrow(() -> new IOException("META-INF/services of the jar names no new provider of the scheme " + scheme));
     }
 
     private void run(Class<?> type) {
@@ -228,11 +219,14 @@ public final class ContractSuites implements TestExecutionListener {
     }
 
     static final class TargetSuite extends BackupTargetContract {
-        /** Each test gets a new folder below the URL. */
+        /** Each test gets a new folder below the URL. The class loader lasts as long as the process. */
         @Override
         protected BackupTarget open() throws IOException {
             URI url = URI.create(System.getenv(BACKUP_VARIABLE).replaceFirst("/?(\\?|$)", "/" + UUID.randomUUID() + "$1"));
-            return provider(BackupTargetProvider.class, BackupTargetProvider::scheme, url.getScheme()).open(url);
+            ClassLoader loader = new BundleClassLoader(Path.of(System.getProperty("tenon.home"), "deploy", MemberInspector.JAR_NAME));
+            return ServiceLoader.load(BackupTargetProvider.class, loader).stream().filter(provider -> provider.type().getClassLoader() == loader)
+                    .map(ServiceLoader.Provider::get).filter(provider -> provider.scheme().equals(url.getScheme())).findFirst()
+                    .orElseThrow(() -> new IOException("META-INF/services of the jar names no new provider of the scheme " + url.getScheme())).open(url);
         }
     }
 }

@@ -10,6 +10,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,6 +71,11 @@ final class ScratchInstallation implements AutoCloseable {
         }
         Files.writeString(home.resolve("conf/deploy.conf"), "poll = 100ms\n");
         Files.writeString(home.resolve("conf/jvm.options"), JVM_OPTIONS.formatted(home, System.getProperty("os.arch")) + "\n");
+    }
+
+    /** Opens a package of the JDK, named as {@code MODULE/PACKAGE}, to the bundles of all processes that start afterwards. */
+    void addOpens(String name) throws IOException {
+        Files.writeString(resolve("conf/jvm.options"), "--add-opens=" + name + "=ALL-UNNAMED\n", StandardOpenOption.APPEND);
     }
 
     Path resolve(String name) {

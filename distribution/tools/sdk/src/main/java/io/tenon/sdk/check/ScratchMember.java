@@ -47,6 +47,7 @@ final class ScratchMember {
     private static final long POLL_MILLIS = 100;
 
     private final ScratchInstallation installation;
+    private final List<String> flags;
     private final ServerAddresses addresses = ServerAddresses.loopback();
     private final Path log;
     private final Path socket;
@@ -68,8 +69,10 @@ final class ScratchMember {
         }
     }
 
-    ScratchMember(ScratchInstallation installation) throws IOException {
+    /** @param flags besides those of every scratch member */
+    ScratchMember(ScratchInstallation installation, List<String> flags) throws IOException {
         this.installation = installation;
+        this.flags = flags;
         log = Files.createFile(installation.resolve("member.log"));
         socket = installation.resolve("socket");
         installation.deploy(packInspector(), "inspector.jar", Map.of());
@@ -97,6 +100,7 @@ final class ScratchMember {
                 "--initial-cluster=default=" + addresses.peerUrl(), "--log-format=json", "--bcrypt-cost=4", "--snapshot-count=50",
                 "--backend-batch-interval=10ms", "--tenon-warm-up-timeout=0"));
         command.addAll(addresses.flags());
+        command.addAll(flags);
         isReady = false;
         hasShell = false;
         process = Optional.of(installation.start(command, log, builder -> builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).environment()

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.osgi.service.component.annotations.Component;
 
-/** Reads keys from Vault. It refers to no service, because a start waits for it, and tenon util creates it from META-INF/services. */
+/** Reads keys from Vault. It refers to no service, because a start waits for it, and tenon util starts it without a member. */
 @Component(immediate = true)
 public final class VaultKeys implements KeyProvider {
     /** The version is mandatory, because a name must always give the same key. Vault takes 0 for the latest. */
