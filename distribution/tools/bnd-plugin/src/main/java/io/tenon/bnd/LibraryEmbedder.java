@@ -21,12 +21,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.jar.Manifest;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Embeds jars, so that they see what they would see on the project's class path: the JDK, one another, and the dependencies that the node provides. They see
- * no other package of the node. An optional dependency of a library is therefore neither required nor bound to the node's copy.
+ * Embeds jars, so that they see what they would see on the project's class path: one another, the dependencies that the node provides, and the JDK, which needs
+ * no import. They see no other package of the node. An optional dependency of a library is therefore neither required nor bound to the node's copy.
  *
  * <p>bnd's own {@code -includeresource} would import all that a library refers to, and would take its annotations for components and requirements of the
  * bundle. So the jars are added after the analysis.
@@ -34,9 +33,6 @@ import java.util.stream.Stream;
 public final class LibraryEmbedder implements AnalyzerPlugin, ManifestPlugin {
     /** The property of the build with the jars to embed, as a class path. */
     static final String LIBRARIES = "tenon.libraries";
-
-    private static final Set<String> JDK_PACKAGES = ModuleLayer.boot().modules().stream().flatMap(module -> module.getDescriptor().exports().stream())
-            .filter(export -> !export.isQualified()).map(export -> export.source()).collect(Collectors.toUnmodifiableSet());
 
     /** After the plugins that add references, such as that for components. */
     @Override
@@ -57,15 +53,12 @@ public final class LibraryEmbedder implements AnalyzerPlugin, ManifestPlugin {
         used.addAll(referred.keySet());
         for (PackageRef name : used) {
             Optional<Jar> provider = provider(analyzer, name, libraries);
-            if (JDK_PACKAGES.contains(name.getFQN())) {
-                // As on a class path, the JDK wins over a library's copy of its package.
-                referred.putIfAbsent(name, optional());
-            } else if (provider.isPresent() && embedded.containsKey(name)) {
+            if (provider.isPresent() && embedded.containsKey(name)) {
                 analyzer.error("The package %s is in the library %s and in %s, which the node provides. Exclude the library in pom.xml", name,
                         embedded.get(name).getName(), provider.get().getSource().getName());
             } else if (provider.isPresent()) {
                 // A node has to refuse the bundle if a contract does not fit.
-                referred.putIfAbsent(name, name.getFQN().startsWith("io.tenon.") ? new Attrs() : optional());
+                referred.putIfAbsent(name, name.getFQN().startsWith("io.tenon.") ? new Attrs() : Attrs.create(Constants.RESOLUTION_DIRECTIVE, Constants.OPTIONAL));
             } else if (embedded.containsKey(name)) {
                 referred.remove(name);
             }
@@ -104,10 +97,6 @@ public final class LibraryEmbedder implements AnalyzerPlugin, ManifestPlugin {
                 .filter(jar -> Optional.ofNullable(jar.getDirectory(name.getBinary())).stream().flatMap(files -> files.keySet().stream())
                         .anyMatch(LibraryEmbedder::isClass))
                 .filter(jar -> !libraries.contains(jar.getSource())).findFirst();
-    }
-
-    private static Attrs optional() {
-        return Attrs.create(Constants.RESOLUTION_DIRECTIVE, Constants.OPTIONAL);
     }
 
     /** Adds the jars in their order. Each name begins with a number, because artifacts of two groups may have the same file name. */

@@ -73,8 +73,8 @@ class LibraryEmbedderTest {
     @Test
     void onlyOwnCodeAndContractsMakeMandatoryImports() throws Exception {
         Jar bundle = build(List.of(jar("own", "javax.sql", "shared"), jar("shared"), jar("logging"), jar("io.tenon.spi")),
-                List.of(jar("library", "javax.sql", "javax.naming", "shared", "logging", "io.tenon.spi", "java.awt"), jar("javax.naming")));
-        assertEquals("io.tenon.spi;version=\"[1.2,2)\",javax.naming;resolution:=optional,javax.sql,logging;resolution:=optional;version=\"[1.2,2)\","
+                List.of(jar("library", "javax.sql", "javax.naming", "shared", "logging", "io.tenon.spi", "java.awt")));
+        assertEquals("io.tenon.spi;version=\"[1.2,2)\",javax.sql,logging;resolution:=optional;version=\"[1.2,2)\","
                 + "shared;version=\"[1.2,2)\"", header(bundle, "Import-Package"));
     }
 

@@ -203,6 +203,8 @@ final class JarAnalysis {
         if (!mistakes.isEmpty()) {
             throw new RejectedJarException(firstOf(mistakes.values(), "\n"));
         }
+        // A bundle sees the JDK without an import.
+        ModuleLayer.boot().modules().forEach(module -> ofLibraries.removeAll(module.getPackages()));
         return ofLibraries.isEmpty() ? Optional.empty() : Optional.of("assumed to be optional for the embedded libraries: " + firstOf(ofLibraries, ", "));
     }
 
