@@ -6,6 +6,7 @@ import io.tenon.api.status.Problem;
 import io.tenon.backup.archive.BackupFile;
 import io.tenon.backup.archive.BackupStore;
 import io.tenon.backup.archive.FailureText;
+import io.tenon.backup.archive.Timeline;
 import io.tenon.backup.rules.Action;
 import io.tenon.backup.rules.BackupMachine;
 import io.tenon.backup.rules.BackupSettings;
@@ -58,6 +59,7 @@ public final class BackupDriver {
     private final AtomicLong failures = new AtomicLong();
     private final AtomicLong reports = new AtomicLong();
     private volatile Restrictions restrictions = Restrictions.NONE;
+    private volatile List<Timeline.Name> timelines = List.of();
     private volatile boolean hasWritten;
     private volatile boolean isStopped;
     private volatile BiConsumer<Action, Outcome> trace = (_, _) -> { };
@@ -189,6 +191,10 @@ public final class BackupDriver {
     private void afterOutcome(Lane lane, Outcome outcome) {
         if (outcome instanceof Outcome.Uploaded(BackupFile file)) {
             uploadedBytes.addAndGet(file.size().totalBytes());
+        } else if (outcome instanceof Outcome.Examined examined) {
+            timelines = examined.all();
+        } else if (outcome instanceof Outcome.Surveyed surveyed) {
+            timelines = surveyed.timelines();
         }
         if (lane == Lane.CHANGES) {
             if (outcome instanceof Outcome.Failed failed && ask(BackupMachine::timeline).isEmpty()) {
@@ -286,6 +292,11 @@ public final class BackupDriver {
 
     List<Problem> problems() {
         return ask(rules -> Optional.of(rules.problems())).orElse(List.of());
+    }
+
+    /** All that the target had at the last listing. */
+    List<Timeline.Name> timelines() {
+        return timelines;
     }
 
     /** True once this member has begun a timeline, or has uploaded changes. */

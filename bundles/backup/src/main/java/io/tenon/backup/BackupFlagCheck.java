@@ -2,13 +2,15 @@ package io.tenon.backup;
 
 import io.tenon.api.backup.BackupUrl;
 import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.text.Durations;
 import io.tenon.spi.node.FlagCheck;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Refuses flags that this bundle could not use, before the node starts. */
+/** Refuses flags that this bundle could not use, before the node starts and before they change. */
 public final class BackupFlagCheck implements FlagCheck {
     private static final long MIN_BUFFER_BYTES = 1 << 20;
     private static final Duration MIN_DELAY = Duration.ofSeconds(1);
@@ -18,6 +20,7 @@ public final class BackupFlagCheck implements FlagCheck {
 
     @Override
     public void check(NodeConfig config) {
+        requireKeyBesideEncryption(config);
         String url = config.text("tenon-backup-url");
         if (!url.isEmpty()) {
             // A URL without its colon would be a folder on the member's own disk.
@@ -45,6 +48,29 @@ public final class BackupFlagCheck implements FlagCheck {
         long bufferBytes = config.number("tenon-backup-buffer-bytes");
         if (bufferBytes != 0 && bufferBytes < MIN_BUFFER_BYTES) {
             throw BadFlagException.refused("--tenon-backup-buffer-bytes must be 0 or at least " + MIN_BUFFER_BYTES + " (set to " + bufferBytes + ")");
+        }
+    }
+
+    /** A start goes on without a usable key, and reports it. A rollout has to know beforehand, because it cannot take an encrypted timeline back. */
+    @Override
+    public void checkChange(NodeConfig config) {
+        check(config);
+        try {
+            KeyFile.of(config).key();
+        } catch (IOException unusable) {
+            throw BadFlagException.refused("--" + KeyFile.FLAG + ": " + unusable.getMessage());
+        }
+    }
+
+    private static void requireKeyBesideEncryption(NodeConfig config) {
+        if (config.flags().getOrDefault(KeyFile.ENCRYPTION_FLAG, "").isBlank() || !config.text(KeyFile.FLAG).isEmpty()) {
+            return;
+        }
+        for (String flag : List.of("tenon-backup-url", "tenon-snapshot-every")) {
+            if (DeclaredFlags.isSet(config, flag)) {
+                throw BadFlagException.refused("--" + flag + " would save the data without encryption, although --" + KeyFile.ENCRYPTION_FLAG
+                        + " is set. Also set --" + KeyFile.FLAG + ", in the same command, to a file with a key of its own: openssl rand -hex 32");
+            }
         }
     }
 

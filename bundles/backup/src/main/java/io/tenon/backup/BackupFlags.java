@@ -13,14 +13,14 @@ import java.util.Optional;
 record BackupFlags(BackupSettings settings, KeyFile keyFile, FolderMemory memory) {
 
     /** Empty without {@code --tenon-backup-url}. */
-    static Optional<BackupFlags> of(NodeConfig config) {
+    static Optional<BackupFlags> of(NodeConfig config, KeyFile keyFile) {
         String url = config.text("tenon-backup-url");
         if (url.isEmpty()) {
             return Optional.empty();
         }
         BackupSettings settings = new BackupSettings(BackupUrl.parse(url), config.isOn("tenon-backup-allow-plain"), config.duration("tenon-backup-delay"),
                 keep(config), config.duration("tenon-backup-base-every"), config.duration("tenon-backup-verify-every"), BackupSettings.Tuning.DEFAULT);
-        return Optional.of(new BackupFlags(settings, KeyFile.of(config), FolderMemory.of(config)));
+        return Optional.of(new BackupFlags(settings, keyFile, FolderMemory.of(config)));
     }
 
     static BackupSettings.Keep keep(NodeConfig config) {

@@ -7,6 +7,8 @@ import io.tenon.api.backup.Backups;
 import io.tenon.api.backup.ChangeFeed;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.RetentionWait;
+import io.tenon.api.encryption.EncryptableFile;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.history.KeyVersion;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.metrics.MetricSink;
@@ -28,6 +30,7 @@ import io.tenon.spi.transport.PeerEndpoint;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -71,22 +74,24 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
     @Activate
     public BackupService(@Reference NodeConfig config, @Reference SnapshotSchedule schedule, @Reference PeerQuestions peers,
                          @Reference(target = Slot.TARGET) ChangeFeed feed, @Reference(target = Slot.TARGET) Proposals proposals,
-                         @Reference(target = Slot.TARGET) KeyValues keys) {
+                         @Reference(target = Slot.TARGET) KeyValues keys, @Reference Keyring keyring) {
         this.schedule = schedule;
         this.feed = feed;
+        keyFile = schedule.keyFile();
         MemberState.DataDisk disk = () -> DiskSpace.of(config.dataDirectory()).usableBytes();
         retentions = new RetentionWait(config, InstantSource.system());
-        Optional<BackupFlags> configured = BackupFlags.of(config);
-        keyFile = configured.map(BackupFlags::keyFile).orElseGet(() -> KeyFile.of(config));
+        Optional<BackupFlags> configured = BackupFlags.of(config, keyFile);
         keyQuestions = configured.map(peers::keyQuestions);
-        continuous = configured.map(flags -> new ContinuousBackup(flags, new MemberState(feed, proposals, keys, disk), () -> providers, peers));
+        continuous = configured.map(flags -> new ContinuousBackup(new TargetConnection(flags, () -> providers), new MemberState(feed, proposals, keys, disk),
+                peers, keyring));
     }
 
     /** A keeper makes the keyspace check whether the member is behind, so there is none without a continuous backup. */
     @Activate
     void start(BundleContext bundles) {
         if (!keyFile.id().equals(MemberKeys.NO_KEY)) {
-            registrations.add(bundles.registerService(PeerEndpoint.class, new TextEndpoint(KeyQuestions.PATH, _ -> Optional.of(keyFile.id())), new Hashtable<>()));
+            registrations.add(bundles.registerService(PeerEndpoint.class, new TextEndpoint(KeyQuestions.PATH, _ -> Optional.of(KeyQuestions.answer(keyFile))),
+                    new Hashtable<>()));
         }
         continuous.ifPresent(backup -> {
             registrations.add(bundles.registerService(HistoryKeeper.class, this, new Hashtable<>()));
@@ -137,7 +142,8 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
 
     @Override
     public List<Problem> problems() {
-        return Stream.concat(continuous.stream().flatMap(backup -> backup.problems().stream()), schedule.problem().stream()).toList();
+        return Stream.concat(continuous.stream().flatMap(backup -> backup.problems().stream().map(keyQuestions.orElseThrow()::classify)), schedule.problems())
+                .toList();
     }
 
     @Override
@@ -175,6 +181,11 @@ public final class BackupService implements Backups, HistoryArchive, HistoryKeep
     @Override
     public List<BackupStatus.Snapshot> listSnapshots() throws IOException {
         return schedule.snapshots();
+    }
+
+    @Override
+    public EncryptableFile snapshotAt(Path file) throws IOException {
+        return keyFile.snapshotAt(file);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.tenon.backup;
 
 import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.backup.ChangeFeed.Backlog;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.metrics.MetricSink;
 import io.tenon.api.status.Problem;
 import io.tenon.backup.archive.Inventory;
@@ -12,7 +13,6 @@ import io.tenon.backup.rules.BackupMachine;
 import io.tenon.backup.rules.BackupSettings;
 import io.tenon.backup.rules.Lane;
 import io.tenon.backup.rules.Restrictions;
-import io.tenon.spi.backup.BackupTargetProvider;
 import io.tenon.spi.backup.ChoiceSource;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,6 +48,7 @@ final class ContinuousBackup implements AutoCloseable {
     private final Path folder;
     private final BackupMember member;
     private final TargetConnection connection;
+    private final Keyring keys;
     private final BackupDriver driver;
     private final WriteCheck writeCheck;
     private final Map<Lane, Worker> lanes = Map.of(Lane.CHANGES, new Worker("tenon-backup-changes", () -> runLane(Lane.CHANGES)),
@@ -61,13 +62,15 @@ final class ContinuousBackup implements AutoCloseable {
     private volatile Supplier<Restrictions> restrictions = () -> Restrictions.UNKNOWN;
     private volatile boolean isStopped;
 
-    ContinuousBackup(BackupFlags flags, BackupMember member, Supplier<List<BackupTargetProvider>> providers, Surroundings.Peers peers) {
+    ContinuousBackup(TargetConnection connection, BackupMember member, Surroundings.Peers peers, Keyring keys) {
+        this.connection = connection;
         this.member = member;
+        this.keys = keys;
+        BackupFlags flags = connection.flags();
         settings = flags.settings();
         folder = flags.memory().folder();
-        connection = new TargetConnection(flags, providers);
         var origin = new OriginCheck(flags);
-        var surroundings = new Surroundings(new Surroundings.Clocks(System::currentTimeMillis, System::nanoTime), () -> origin.require(connection.store()),
+        var surroundings = new Surroundings(new Surroundings.Clocks(System::currentTimeMillis, System::nanoTime), () -> origin.require(connection.store(keys)),
                 peers, flags.memory(), folder, lane -> lanes.get(lane).wakeUps.release());
         driver = new BackupDriver(flags.settings(), member, surroundings);
         driver.restrict(Restrictions.UNKNOWN);
@@ -169,8 +172,22 @@ final class ContinuousBackup implements AutoCloseable {
         List<Problem> problems = driver.problems();
         // On a quiet cluster, no upload fails when the bundle of the target stops.
         Optional<String> lost = Optional.of(connection.lackOfProvider()).filter(_ -> writeCheck.canWrite() && connection.provider().isEmpty());
-        return Stream.concat(problems.stream(), lost.or(writeCheck::failure).or(choiceUploads::failure).map(settings::uploadProblem)
-                .filter(check -> problems.stream().noneMatch(known -> known.subject().equals(check.subject()))).stream()).toList();
+        Optional<Problem> failedCheck = Optional.of(KeyFile.LACK).filter(_ -> connection.lacksKey(keys)).or(() -> lost).or(writeCheck::failure)
+                .or(choiceUploads::failure).map(settings::uploadProblem)
+                .filter(check -> problems.stream().noneMatch(known -> known.subject().equals(check.subject())));
+        return Stream.of(problems.stream(), failedCheck.stream(), plainTimelines().stream()).flatMap(some -> some).toList();
+    }
+
+    /**
+     * Those of other cluster ids count, because a recovery changes the id. They were there before the change that turns encryption on, so their kind does not
+     * fail its trial.
+     */
+    private Optional<Problem> plainTimelines() {
+        List<String> plain = driver.timelines().stream().filter(name -> name.keyId().isEmpty()).map(Timeline.Name::toString).toList();
+        return plain.stream().findFirst().filter(_ -> keys.current().isPresent()).map(first -> new Problem(Problem.Kind.CONFIGURATION,
+                "plain timelines in " + settings.url(), "the store is encrypted, but these timelines of the backup are not: " + first
+                + (plain.size() > 1 ? " and " + (plain.size() - 1) + " more" : "") + ". When you no longer need their states, remove each with: "
+                + "tenon util backup remove '" + settings.url() + "' --timeline " + first + " --yes. The member notices that within an hour, or at 'backup save'"));
     }
 
     /** Present until this member has written to the target, or has failed to. */
@@ -183,7 +200,7 @@ final class ContinuousBackup implements AutoCloseable {
     Lineage lineage(Consumer<String> progress) throws IOException {
         Timeline.Name timeline = driver.ask(BackupMachine::timeline)
                 .orElseThrow(() -> new IOException(driver.ask(BackupMachine::uploadProblem).orElse("the backup is not connected to its target yet")));
-        return new Lineage(new Lineage.Context(connection.store(), Files.createDirectories(folder), new Progress(progress), branches), timeline);
+        return new Lineage(new Lineage.Context(connection.store(keys), Files.createDirectories(folder), new Progress(progress), branches), timeline);
     }
 
     /** Knows an earlier timeline only after a command has read it. The revision after a branch is the first one of the next timeline. */

@@ -2,6 +2,7 @@ package io.tenon.backup;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
+import io.tenon.api.status.Problem;
 import io.tenon.backup.archive.FailureText;
 import io.tenon.backup.rules.MemberKeys;
 import io.tenon.spi.transport.PeerAddress;
@@ -20,6 +21,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -37,6 +39,7 @@ final class KeyQuestions {
     private static final String MEMORY_NAME = "keys";
     private static final String ID = "[0-9a-f]{8}";
     private static final Pattern REMEMBERED = Pattern.compile("^([0-9a-f]{1,16}) (" + ID + "|\\?)$", Pattern.MULTILINE);
+    private static final Pattern ANSWER = Pattern.compile("(" + ID + ") (" + ID + ")");
     private static final int MAX_ANSWER_BYTES = 64 << 10;
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
@@ -49,10 +52,13 @@ final class KeyQuestions {
     /** The text in the memory; empty until it is read. */
     private Optional<String> remembered = Optional.empty();
     private boolean hasAskedAll;
+    private volatile boolean hasOtherKeyAtSamePath;
 
     private static final class Peer {
         /** The last answer. Empty before the first, and for a member with neither a key nor a target. */
         private volatile Optional<String> keyId = Optional.empty();
+        /** The id of its key, if its flag names the same path as this member's. */
+        private volatile Optional<String> keyAtSamePath = Optional.empty();
         private volatile boolean hasAnswered;
         private volatile boolean wasAsked;
         private volatile boolean isAsking;
@@ -66,6 +72,20 @@ final class KeyQuestions {
         this.book = book;
         this.own = own;
         this.memory = memory;
+    }
+
+    /** What a member with this key file tells at {@link #PATH}. */
+    static String answer(KeyFile file) {
+        return file.id() + " " + file.pathHash();
+    }
+
+    /**
+     * The flags differ during each rollout of a key file, so that difference is one of the configuration, which fails no trial. Files with the same path and
+     * different keys do fail it. Any thread.
+     */
+    Problem classify(Problem problem) {
+        return problem.kind() != Problem.Kind.BACKUP_KEYS || hasOtherKeyAtSamePath ? problem
+                : new Problem(Problem.Kind.CONFIGURATION, "keys of the backup", problem.text());
     }
 
     /** Asks the peers that are due, and returns the answers so far. Empty until each peer has answered or failed once. Blocks on the disk. */
@@ -88,6 +108,7 @@ final class KeyQuestions {
         }
         hasAskedAll |= peers.values().stream().allMatch(peer -> peer.wasAsked || !peer.isAsking);
         MemberKeys keys = known();
+        hasOtherKeyAtSamePath = keys.own().matches(ID) && peers.values().stream().flatMap(peer -> peer.keyAtSamePath.stream()).anyMatch(id -> !id.equals(keys.own()));
         remember(keys);
         return Optional.of(keys).filter(_ -> hasAskedAll);
     }
@@ -129,6 +150,7 @@ final class KeyQuestions {
         List<String> flags = body(answer).orElse("").lines().toList();
         if (!flags.contains(KeyFile.FLAG)) {
             peer.keyId = Optional.of(MemberKeys.NO_KEY).filter(_ -> flags.contains("tenon-backup-url"));
+            peer.keyAtSamePath = Optional.empty();
             peer.hasAnswered = true;
             end(peer);
             return;
@@ -136,7 +158,10 @@ final class KeyQuestions {
         peer.keyId = peer.keyId.filter(id -> !id.equals(MemberKeys.NO_KEY)).or(() -> Optional.of(MemberKeys.UNTOLD));
         peer.hasAnswered = true;
         call(peer, address, PATH, told -> {
-            body(told).filter(id -> id.matches(ID)).ifPresent(id -> peer.keyId = Optional.of(id));
+            body(told).map(ANSWER::matcher).filter(Matcher::matches).ifPresent(fields -> {
+                peer.keyId = Optional.of(fields.group(1));
+                peer.keyAtSamePath = peer.keyId.filter(_ -> fields.group(2).equals(own.pathHash()));
+            });
             end(peer);
         });
     }

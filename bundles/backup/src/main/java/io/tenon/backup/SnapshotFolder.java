@@ -6,6 +6,7 @@ import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.api.maintenance.DatabaseSnapshot;
 import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.bolt.BoltFile;
+import io.tenon.spi.encryption.MasterKey;
 import io.tenon.spi.storage.session.DiskSpace;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
@@ -25,21 +26,23 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The snapshots of one member in a folder, which other members and other files may share: {@code NAME-20260102T030405Z.db}, each etcd's database with its
- * SHA-256 behind it. A file has that name only when it is durable and was read back.
+ * SHA-256 behind it, and encrypted if it was saved with a key. A file has that name only when it is durable and was read back.
  *
  * <p>Members of two clusters may have the same name, and with default flags also the same ids. So a member records the files that it saves, and neither lists nor
- * removes any other. One thread saves and removes; any thread may list.
+ * removes any other. Thread-safe: the methods that write take turns, and a listing does not wait for them.
  */
 final class SnapshotFolder {
     /** The disk may be the member's own, which needs space for its log, and twice its state for a snapshot from the leader. */
@@ -85,6 +88,10 @@ final class SnapshotFolder {
         return folder;
     }
 
+    boolean isInDataDirectory() {
+        return memory.isEmpty();
+    }
+
     /** This member's snapshots, the newest first. */
     List<Saved> list() throws IOException {
         return own(ENDING).stream().flatMap(name -> saved(name).stream()).sorted(Comparator.comparing(Saved::time).reversed()).toList();
@@ -102,32 +109,67 @@ final class SnapshotFolder {
      * Writes and verifies a snapshot; durable on return. After an error no file of it is left. It gets a later second if another member has this one. Its
      * unfinished file exists before its state is fixed, so that a purge finds every snapshot that may get a purged value.
      */
-    Saved save(Opener opener, Instant time) throws IOException, InterruptedException {
+    synchronized Saved save(Opener opener, Instant time, Optional<MasterKey> key) throws IOException, InterruptedException {
         Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        for (String left : own(ENDING + PART)) {
-            Files.deleteIfExists(folder.resolve(left));
-        }
+        removeUnfinished();
         List<String> earlier = own(ENDING);
         Saved saved = claim(time, earlier);
-        Path part = partOf(saved.file);
+        var part = new EncryptableFile(partOf(saved.file), key);
         try {
-            record(Stream.concat(earlier.stream(), Stream.of(saved.file, part).map(file -> file.getFileName().toString())));
+            record(Stream.concat(earlier.stream(), Stream.of(saved.file, part.path()).map(file -> file.getFileName().toString())));
             long sizeBytes;
             // The storage engine need not keep its old state while the file is read.
             try (DatabaseSnapshot snapshot = opener.open()) {
                 sizeBytes = snapshot.sizeBytes();
                 requireSpace(sizeBytes);
-                write(snapshot, part);
+                write(part, content -> SnapshotTrailer.write(snapshot::writeTo, content));
             }
             verify(part, sizeBytes);
-            DurableFiles.rename(part, saved.file);
+            DurableFiles.rename(part.path(), saved.file);
             return saved;
         } catch (IOException | InterruptedException | RuntimeException failure) {
-            Files.deleteIfExists(part);
+            Files.deleteIfExists(part.path());
             // Another member may take the name now.
             record(earlier.stream());
             throw failure;
         }
+    }
+
+    /** Removes the files that a crash has left. */
+    synchronized void removeUnfinished() throws IOException {
+        for (String left : own(ENDING + PART)) {
+            Files.deleteIfExists(folder.resolve(left));
+        }
+    }
+
+    /** Replaces a plain snapshot by its encrypted copy, once that is durable and was read back. Damage in the file is copied too. */
+    synchronized void encrypt(Path plain, MasterKey key) throws IOException {
+        requireSpace(Files.size(plain));
+        List<String> earlier = own(ENDING);
+        var part = new EncryptableFile(partOf(claim(Instant.now(), earlier).file), Optional.of(key));
+        try {
+            record(Stream.concat(earlier.stream(), Stream.of(part.path().getFileName().toString())));
+            write(part, content -> Files.copy(plain, content));
+            SnapshotTrailer.readUnchecked(part, Files.size(plain), (_, _) -> requireWanted());
+            // A rescue orders snapshots by this time. The call fails if the operator has removed the file meanwhile.
+            Files.setLastModifiedTime(part.path(), Files.getLastModifiedTime(plain));
+            DurableFiles.rename(part.path(), plain);
+        } finally {
+            Files.deleteIfExists(part.path());
+            record(earlier.stream());
+        }
+    }
+
+    /** The snapshots without encryption, also unfinished and unrecorded ones. In a shared folder, only those with the member's name count. */
+    List<Path> plainFiles() throws IOException {
+        Pattern snapshot = Pattern.compile((isInDataDirectory() ? ".*" : Pattern.quote(prefix) + "\\d{8}T\\d{6}Z") + "\\.db(\\.part)?");
+        List<Path> plain = new ArrayList<>();
+        for (Path file : names().stream().filter(snapshot.asMatchPredicate()).sorted().map(folder::resolve).toList()) {
+            if (Files.isRegularFile(file) && EncryptableFile.hasPlainContent(file)) {
+                plain.add(file);
+            }
+        }
+        return plain;
     }
 
     private void requireSpace(long sizeBytes) throws IOException {
@@ -161,11 +203,16 @@ final class SnapshotFolder {
 
     /** The names of this member's files that have an ending. */
     private List<String> own(String ending) throws IOException {
+        List<String> named = names().stream().filter(name -> name.startsWith(prefix) && name.endsWith(ending)).toList();
+        return named.isEmpty() ? named : named.stream().filter(recorded()).toList();
+    }
+
+    private List<String> names() throws IOException {
         if (Files.notExists(folder)) {
             return List.of();
         }
         try (Stream<Path> files = Files.list(folder)) {
-            return files.map(file -> file.getFileName().toString()).filter(name -> name.startsWith(prefix) && name.endsWith(ending)).filter(recorded()).toList();
+            return files.map(file -> file.getFileName().toString()).toList();
         } catch (UncheckedIOException unreadable) {
             throw unreadable.getCause();
         }
@@ -186,28 +233,28 @@ final class SnapshotFolder {
         }
     }
 
-    private void write(DatabaseSnapshot snapshot, Path part) throws IOException {
-        try (FileChannel file = FileChannel.open(part, StandardOpenOption.WRITE)) {
-            var buffered = new BufferedOutputStream(new SyncedFile(file), PIECE_BYTES);
-            SnapshotTrailer.write(snapshot::writeTo, buffered);
-            buffered.flush();
+    private void write(EncryptableFile part, SnapshotTrailer.Database source) throws IOException {
+        try (FileChannel file = FileChannel.open(part.path(), StandardOpenOption.WRITE)) {
+            try (OutputStream content = part.writer(new BufferedOutputStream(new SyncedFile(file), PIECE_BYTES))) {
+                source.writeTo(content);
+            }
             file.force(true);
         }
     }
 
-    private void verify(Path part, long databaseBytes) throws IOException {
+    private void verify(EncryptableFile part, long databaseBytes) throws IOException {
         try {
-            SnapshotTrailer.readChecked(EncryptableFile.plain(part), databaseBytes, (_, _) -> requireWanted());
+            SnapshotTrailer.readChecked(part, databaseBytes, (_, _) -> requireWanted());
         } catch (SnapshotTrailer.MismatchException | EOFException changed) {
             throw new IOException(part + " differs from the snapshot that was written", changed);
         }
-        try (BoltFile database = BoltFile.open(part)) {
+        try (BoltFile database = BoltFile.open(part.open())) {
             database.check();
         }
     }
 
     /** Removes the snapshots that none of these selects. Files from the future, which a wrong clock has named, stay and displace none. */
-    void keep(List<Newest> kept, Instant now) throws IOException {
+    synchronized void keep(List<Newest> kept, Instant now) throws IOException {
         List<Saved> all = list();
         Set<Saved> staying = kept.stream().flatMap(newest -> all.stream().filter(saved -> !saved.time.isAfter(newest.until)).limit(newest.count))
                 .collect(Collectors.toSet());
@@ -224,7 +271,7 @@ final class SnapshotFolder {
         }
     }
 
-    /** Writes a file with regular syncs. */
+    /** Writes a file with regular syncs, and leaves it open. */
     private final class SyncedFile extends OutputStream {
         private final FileChannel file;
         private long unsyncedBytes;

@@ -9,6 +9,7 @@ import io.tenon.api.auth.NodeOwner;
 import io.tenon.api.backup.BackupStatus;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.RetentionWait;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.maintenance.DatabaseSnapshot;
 import io.tenon.api.maintenance.Maintenance;
 import io.tenon.api.metrics.MetricSink;
@@ -18,6 +19,7 @@ import io.tenon.backup.SnapshotFolder.Newest;
 import io.tenon.backup.SnapshotFolder.Saved;
 import io.tenon.backup.archive.FailureText;
 import io.tenon.spi.backup.ChoiceSource;
+import io.tenon.spi.encryption.KeyFollower;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -44,13 +47,13 @@ import org.slf4j.LoggerFactory;
  * Saves a snapshot whenever the newest one in the folder is older than the interval, so a restart neither skips one nor adds one. A snapshot makes
  * way only for one that was verified. The thread {@code tenon-backup} does all of it, and is never interrupted: that would close the engine's file.
  */
-@Component(service = {MetricSource.class, SnapshotSchedule.class}, immediate = true)
-public final class SnapshotSchedule implements MetricSource {
+@Component(service = {KeyFollower.class, MetricSource.class, SnapshotSchedule.class}, immediate = true)
+public final class SnapshotSchedule implements KeyFollower, MetricSource {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
     /** Doubles with each failure, up to the interval: an attempt reads the whole state. */
     private static final Duration FIRST_RETRY_PAUSE = Duration.ofMinutes(1);
     private static final Duration SERVING_POLL = Duration.ofMillis(200);
-    private static final Duration CHOICES_POLL = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration LONGEST_STOP = Duration.ofMillis(500);
 
     private final Maintenance maintenance;
@@ -60,6 +63,8 @@ public final class SnapshotSchedule implements MetricSource {
     private final RetentionWait retentions;
     private final SnapshotFolder folder;
     private final SnapshotChoices choices;
+    private final KeyFile keyFile;
+    private final SnapshotEncryption encryption;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread thread = Thread.ofPlatform().name("tenon-backup").daemon().unstarted(this::run);
     @Reference
@@ -74,7 +79,7 @@ public final class SnapshotSchedule implements MetricSource {
     private volatile long failures;
 
     @Activate
-    public SnapshotSchedule(@Reference NodeConfig config, @Reference(target = Slot.TARGET) Maintenance maintenance) {
+    public SnapshotSchedule(@Reference NodeConfig config, @Reference(target = Slot.TARGET) Maintenance maintenance, @Reference Keyring keys) {
         this.maintenance = maintenance;
         RetentionWarnings.of(config).forEach(LOG::warn);
         interval = config.duration("tenon-snapshot-every");
@@ -85,17 +90,41 @@ public final class SnapshotSchedule implements MetricSource {
         boolean isPrivate = path.toAbsolutePath().normalize().startsWith(config.dataDirectory().toAbsolutePath().normalize());
         folder = new SnapshotFolder(path, config.name(), isPrivate ? Optional.empty() : Optional.of(FolderMemory.of(config)), this::isStopped);
         choices = new SnapshotChoices(folder);
+        keyFile = KeyFile.of(config);
+        encryption = new SnapshotEncryption(folder, keys, keyFile);
     }
 
     @Activate
     void start() {
-        if (interval.isPositive()) {
-            thread.start();
+        thread.start();
+    }
+
+    /** The backup's key, which the continuous backup shares. */
+    KeyFile keyFile() {
+        return keyFile;
+    }
+
+    @Override
+    public String folder() {
+        return "backup";
+    }
+
+    /** The kernel then finds no plain snapshot in the data directory. A folder elsewhere may hang, and must not hold up the change of the key. */
+    @Override
+    public void rewrite() {
+        if (folder.isInDataDirectory()) {
+            encryption.encryptAll();
         }
     }
 
     private void run() {
         try {
+            // Without a schedule, the folder may still have the snapshots of an earlier one.
+            while (!interval.isPositive()) {
+                if (stopped.await(encryption.step() ? 0 : POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                    return;
+                }
+            }
             Duration pause = firstPause();
             long listedNanos = System.nanoTime();
             awaitServing();
@@ -121,7 +150,9 @@ public final class SnapshotSchedule implements MetricSource {
         long endNanos = System.nanoTime() + pause.toNanos();
         while (endNanos - System.nanoTime() > 0 && !isStopped() && !requests.isAsked()) {
             Duration poll = followChoices();
-            var _ = wakeUps.tryAcquire(Math.min(poll.toNanos(), endNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
+            if (!encryption.step()) {
+                var _ = wakeUps.tryAcquire(Math.min(poll.toNanos(), endNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
+            }
         }
         if (isStopped()) {
             followChoices();
@@ -138,7 +169,7 @@ public final class SnapshotSchedule implements MetricSource {
     private Duration followChoices() {
         try {
             choices.follow(choices());
-            return CHOICES_POLL;
+            return POLL_INTERVAL;
         } catch (IOException failure) {
             fail(failure);
             return FIRST_RETRY_PAUSE;
@@ -167,9 +198,10 @@ public final class SnapshotSchedule implements MetricSource {
         }
     }
 
-    /** Present from a failed snapshot until the next one is saved. Does not block. */
-    Optional<Problem> problem() {
-        return problem.map(reason -> new Problem(Problem.Kind.BACKUP, "snapshots in " + folder.path(), "cannot save a scheduled snapshot: " + reason));
+    /** A failed snapshot until the next one is saved, and plain ones beside an encrypted store. Does not block. */
+    Stream<Problem> problems() {
+        return Stream.concat(problem.map(reason -> new Problem(Problem.Kind.BACKUP, "snapshots in " + folder.path(), "cannot save a scheduled snapshot: " + reason))
+                .stream(), encryption.problem().stream());
     }
 
     /** Newest first; none without a schedule. A file that was removed since the listing has the length 0. */
@@ -220,7 +252,7 @@ public final class SnapshotSchedule implements MetricSource {
         removeOldest(time);
         try {
             Optional<ByteString> document = choices();
-            Saved saved = folder.save(this::open, time);
+            Saved saved = encryption.save(this::open, time);
             choices.onSaved(saved.file(), document);
             newestEpochSeconds = time.getEpochSecond();
             problem = Optional.empty();

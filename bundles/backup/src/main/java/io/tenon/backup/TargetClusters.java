@@ -23,7 +23,7 @@ public final class TargetClusters implements BackedUpClusters {
 
     @Activate
     public TargetClusters(@Reference NodeConfig config) {
-        flags = BackupFlags.of(config);
+        flags = BackupFlags.of(config, KeyFile.of(config));
     }
 
     @Override

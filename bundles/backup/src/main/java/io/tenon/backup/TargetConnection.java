@@ -1,5 +1,6 @@
 package io.tenon.backup;
 
+import io.tenon.api.encryption.Keyring;
 import io.tenon.backup.archive.BackupStore;
 import io.tenon.backup.archive.FailureText;
 import io.tenon.spi.backup.BackupTarget;
@@ -32,11 +33,29 @@ final class TargetConnection implements BackupStore.TargetSource, AutoCloseable 
         this.providers = providers;
     }
 
-    /** @throws IOException the key file cannot be used; nothing is uploaded without it */
-    BackupStore store() throws IOException {
+    BackupFlags flags() {
+        return flags;
+    }
+
+    /** True if the backup would be less protected than the store. The check of the flags refuses that, so this is a second guard. */
+    boolean lacksKey(Keyring keys) {
+        return keys.current().isPresent() && !flags.keyFile().isGiven();
+    }
+
+    /**
+     * Each call of the target fails while the backup {@linkplain #lacksKey lacks a key}, also one of an upload that has begun before.
+     *
+     * @throws IOException the key file cannot be used; nothing is uploaded without it
+     */
+    BackupStore store(Keyring keys) throws IOException {
         synchronized (storeLock) {
             if (store.isEmpty()) {
-                store = Optional.of(new BackupStore(this, flags.keyFile().key()));
+                store = Optional.of(new BackupStore(() -> {
+                    if (lacksKey(keys)) {
+                        throw new IOException(KeyFile.LACK);
+                    }
+                    return get();
+                }, flags.keyFile().key()));
             }
             if (isClosed) {
                 store.get().close();

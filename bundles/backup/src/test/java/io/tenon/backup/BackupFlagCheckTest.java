@@ -10,9 +10,13 @@ import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.Secrets;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +27,31 @@ class BackupFlagCheckTest {
         NodeConfig config = Flags.parse(Map.of(flag, value));
         DeclaredFlags.bundles().forEach(declared -> declared.check(config, Class::forName));
         return config;
+    }
+
+    /** The bundle that declares the flag of encryption is not on the class path. */
+    private static NodeConfig encrypting(Map<String, String> flags) {
+        NodeConfig own = Flags.parse(flags);
+        Map<String, String> all = new HashMap<>(own.flags());
+        all.put(KeyFile.ENCRYPTION_FLAG, "/etc/tenon/key");
+        return new NodeConfig(own.name(), own.dataDirectory(), own.walDirectory(), own.urls(), own.bootstrap(), own.timing(), own.limits(), own.storage(),
+                own.compaction(), own.leases(), own.watches(), own.compat(), all);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"tenon-backup-url, ./backup", "tenon-snapshot-every, 1h"})
+    void encryptionNeedsTheKeyOfTheBackup(String flag, String value) {
+        String refusal = assertThrows(BadFlagException.class, () -> new BackupFlagCheck().check(encrypting(Map.of(flag, value)))).getMessage();
+        assertTrue(refusal.startsWith("--" + flag) && refusal.contains("Also set --" + KeyFile.FLAG), refusal);
+        new BackupFlagCheck().check(encrypting(Map.of(flag, value, KeyFile.FLAG, "/etc/tenon/backup.key")));
+        new BackupFlagCheck().check(encrypting(Map.of("tenon-backup-keep", "1d")));
+    }
+
+    @Test
+    void missingKeyFileRefusesAChangeButNoStart(@TempDir Path folder) {
+        NodeConfig config = checked(KeyFile.FLAG, folder.resolve("key").toString());
+        assertTrue(assertThrows(BadFlagException.class, () -> DeclaredFlags.bundles().forEach(declared -> declared.checkChange(config, Class::forName)))
+                .getMessage().contains("does not exist"));
     }
 
     @ParameterizedTest

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.kv.KeyValues;
 import io.tenon.api.status.Problem;
 import io.tenon.backup.archive.BackupFile;
@@ -13,16 +14,20 @@ import io.tenon.backup.archive.Catalog;
 import io.tenon.backup.archive.ChoiceObjects;
 import io.tenon.backup.archive.FileUpload;
 import io.tenon.backup.archive.ModelCluster;
+import io.tenon.backup.archive.Progress;
 import io.tenon.backup.archive.Timeline;
+import io.tenon.backup.archive.TimelineRemoval;
 import io.tenon.backup.rules.BackupSettings;
 import io.tenon.backup.rules.MemberKeys;
 import io.tenon.backup.rules.Restrictions;
 import io.tenon.servers.Await;
+import io.tenon.testkit.TestKey;
 import io.tenon.testkit.state.ImmediateProposals;
 import io.tenon.wire.etcdserverpb.AlarmResponse;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -49,6 +54,7 @@ class ContinuousBackupTest {
     private final AtomicLong freeBytes = new AtomicLong(Long.MAX_VALUE);
     private final List<InternalRaftRequest> logged = new CopyOnWriteArrayList<>();
     private final AtomicReference<Optional<ByteString>> choices = new AtomicReference<>(Optional.empty());
+    private final Keyring keyring = new Keyring();
     private WatchedTarget target;
     private BackupStore store;
     private BackupFlags flags;
@@ -82,8 +88,8 @@ class ContinuousBackupTest {
                 reply.accept((T) AlarmResponse.getDefaultInstance());
             }
         };
-        backup = new ContinuousBackup(flags, new MemberState(new ModelFeed(cluster, APPLIED), proposals, keys, freeBytes::get),
-                () -> hasProvider ? List.of(target) : List.of(), (_, _) -> { });
+        backup = new ContinuousBackup(new TargetConnection(flags, () -> hasProvider ? List.of(target) : List.of()),
+                new MemberState(new ModelFeed(cluster, APPLIED), proposals, keys, freeBytes::get), (_, _) -> { }, keyring);
         backup.start(() -> restrictions, choices::get);
     }
 
@@ -154,6 +160,36 @@ class ContinuousBackupTest {
         awaitOutcome();
         assertEquals(List.of(Problem.Kind.BACKUP, Problem.Kind.BACKUP_KEYS), backup.problems().stream().map(Problem::kind).toList());
         assertEquals(List.of(), store.timelines());
+    }
+
+    /** The base has several parts, and encryption begins after the first one. */
+    @Test
+    void plainUploadEndsWhenTheStoreIsEncrypted() throws IOException {
+        target.afterEachPut(() -> backup.status().activity().ifPresent(_ -> keyring.set(Optional.of(new TestKey(1)), List.of())));
+        startBackup(new ModelCluster(1, APPLIED, FileUpload.PART_BYTES / 2));
+        Await.value("the problem", () -> backup.status().problems(), problems -> problems.toString().contains("cannot maintain the backup: " + KeyFile.LACK));
+        assertTrue(backup.problems().contains(flags.settings().uploadProblem(KeyFile.LACK)));
+        assertEquals(List.of(), bases(store.open(store.timelines().getFirst())));
+    }
+
+    @Test
+    void plainTimelineIsAProblemUntilItIsRemoved() throws IOException {
+        ModelCluster cluster = new ModelCluster(1, APPLIED, 1);
+        startBackup(cluster);
+        Await.until("the base", () -> !backup.status().ranges().isEmpty());
+        Timeline.Name plain = store.timelines().getFirst();
+        stopBackup();
+        flags = new BackupFlags(flags.settings(), new KeyFile(Optional.of(Files.writeString(folder.resolve("key"), "1".repeat(64)))), flags.memory());
+        startBackup(cluster);
+        Await.until("the encrypted base", () -> !backup.status().ranges().isEmpty());
+        assertEquals(List.of(), backup.problems());
+
+        keyring.set(Optional.of(new TestKey(1)), List.of());
+        assertEquals(List.of(Problem.Kind.CONFIGURATION), backup.problems().stream().map(Problem::kind).toList());
+        assertTrue(backup.problems().getFirst().text().contains("--timeline " + plain + " "));
+        new TimelineRemoval(store, plain, new Progress(_ -> { })).remove(0);
+        backup.driver().save().toCompletableFuture().join();
+        Await.until("the end of the problem", () -> backup.problems().isEmpty());
     }
 
     private Optional<String> storedChoices() throws IOException {

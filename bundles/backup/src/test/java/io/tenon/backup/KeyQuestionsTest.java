@@ -3,12 +3,15 @@ package io.tenon.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import io.tenon.api.status.Problem;
 import io.tenon.backup.rules.MemberKeys;
 import io.tenon.spi.transport.PeerAddress;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerBook;
 import io.tenon.spi.transport.PeerEndpoint;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +30,7 @@ class KeyQuestionsTest {
     /** By the host and the path. Any other request gets 503, as from a member that starts. */
     private final Map<String, PeerAnswer> answers = new HashMap<>();
     private final List<Runnable> unanswered = new ArrayList<>();
+    private KeyFile own = new KeyFile(Optional.empty());
     private long lastMember = 2;
     private long nowNanos;
 
@@ -43,7 +47,7 @@ class KeyQuestionsTest {
             }
         };
         return new KeyQuestions((base, request, _, reply) -> unanswered.add(() -> reply.accept(answers.getOrDefault(base.getHost() + request.path(),
-                PeerAnswer.text(503, "not served at the moment")))), book, new KeyFile(Optional.empty()), new FolderMemory(folder, "flags"));
+                PeerAnswer.text(503, "not served at the moment")))), book, own, new FolderMemory(folder, "flags"));
     }
 
     private void answer(String request, String text) {
@@ -72,16 +76,32 @@ class KeyQuestionsTest {
         answer("m4" + PeerEndpoint.PROTECTIONS_PATH, "tenon-backup-url\n");
         answer("m5" + PeerEndpoint.PROTECTIONS_PATH, "tenon-backup-key-file\n");
         answer("m6" + PeerEndpoint.PROTECTIONS_PATH, "tenon-backup-url\ntenon-backup-key-file\n");
-        answer("m6" + KeyQuestions.PATH, "0123abcd");
+        answer("m6" + KeyQuestions.PATH, "0123abcd 00000001");
         MemberKeys keys = afterARound(start());
         assertEquals(Map.of(4L, MemberKeys.NO_KEY, 5L, MemberKeys.UNTOLD, 6L, "0123abcd"), keys.peers());
         assertEquals(Set.of(7L), keys.silent());
     }
 
     @Test
+    void onlyAnotherKeyAtTheSamePathFailsATrial() throws IOException {
+        own = new KeyFile(Optional.of(Files.writeString(folder.resolve("key"), "1".repeat(64))));
+        own.key();
+        KeyQuestions questions = start();
+        var difference = new Problem(Problem.Kind.BACKUP_KEYS, "keys", "they differ");
+        List<Problem.Kind> kinds = new ArrayList<>();
+        answer("m2" + PeerEndpoint.PROTECTIONS_PATH, "tenon-backup-key-file\n");
+        for (String told : List.of("0123abcd 00000001", "0123abcd " + own.pathHash(), KeyQuestions.answer(own))) {
+            answer("m2" + KeyQuestions.PATH, told);
+            afterARound(questions);
+            kinds.add(questions.classify(difference).kind());
+        }
+        assertEquals(List.of(Problem.Kind.CONFIGURATION, Problem.Kind.BACKUP_KEYS, Problem.Kind.CONFIGURATION), kinds);
+    }
+
+    @Test
     void keyOfASilentMemberCountsUntilItIsRemoved() {
         answer("m2" + PeerEndpoint.PROTECTIONS_PATH, "tenon-backup-key-file\n");
-        answer("m2" + KeyQuestions.PATH, "0123abcd");
+        answer("m2" + KeyQuestions.PATH, "0123abcd 00000001");
         afterARound(start());
         answers.clear();
         KeyQuestions restarted = start();

@@ -15,6 +15,7 @@ import io.tenon.backup.archive.Recovery;
 import io.tenon.bolt.BoltSource;
 import io.tenon.bolt.BoltWriter;
 import io.tenon.commands.Times;
+import io.tenon.spi.encryption.MasterKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SnapshotFolderTest {
     private static final Instant NOON = Instant.parse("2026-01-02T12:00:00Z");
+    private static final Optional<MasterKey> PLAIN = Optional.empty();
 
     @TempDir
     private Path path;
@@ -42,7 +44,7 @@ class SnapshotFolderTest {
     private Path disks;
 
     /** A snapshot that announces a size and writes these bytes. */
-    private record FakeSnapshot(long sizeBytes, byte[] bytes) implements DatabaseSnapshot {
+    record FakeSnapshot(long sizeBytes, byte[] bytes) implements DatabaseSnapshot {
         @Override
         public void writeTo(OutputStream stream) throws IOException {
             stream.write(bytes);
@@ -53,7 +55,7 @@ class SnapshotFolderTest {
         }
     }
 
-    private static FakeSnapshot database() throws IOException {
+    static FakeSnapshot database() throws IOException {
         var bytes = new ByteArrayOutputStream();
         BoltWriter.of(new BoltSource() {
             @Override
@@ -90,7 +92,7 @@ class SnapshotFolderTest {
 
     @Test
     void timeInTheNameAndInMessagesIsValidInput() throws Exception {
-        folder("m").save(SnapshotFolderTest::database, NOON);
+        folder("m").save(SnapshotFolderTest::database, NOON, PLAIN);
         String inName = names().getFirst().replaceAll("^m-|\\.db$", "");
         for (String text : List.of(inName, Recovery.text(NOON))) {
             assertEquals(Optional.of(NOON), Times.parse(text, Instant.EPOCH.atZone(ZoneOffset.ofHours(5))), text);
@@ -99,12 +101,12 @@ class SnapshotFolderTest {
 
     @Test
     void onlyTheOldestOfThisMemberAreRemoved() throws Exception {
-        folder("m-2").save(SnapshotFolderTest::database, NOON);
+        folder("m-2").save(SnapshotFolderTest::database, NOON, PLAIN);
         Files.createFile(path.resolve("m-manual.db"));
         SnapshotFolder folder = folder("m");
-        folder.save(SnapshotFolderTest::database, NOON);
-        folder.save(SnapshotFolderTest::database, NOON.plusSeconds(1));
-        keep(folder, 2, folder.save(SnapshotFolderTest::database, NOON.plusSeconds(2)).time());
+        folder.save(SnapshotFolderTest::database, NOON, PLAIN);
+        folder.save(SnapshotFolderTest::database, NOON.plusSeconds(1), PLAIN);
+        keep(folder, 2, folder.save(SnapshotFolderTest::database, NOON.plusSeconds(2), PLAIN).time());
         assertEquals(List.of("m-2-20260102T120000Z.db", "m-20260102T120001Z.db", "m-20260102T120002Z.db", "m-manual.db"), names());
     }
 
@@ -133,12 +135,12 @@ class SnapshotFolderTest {
         var choices = new SnapshotChoices(folder);
         Optional<ByteString> early = Optional.of(ByteString.copyFromUtf8("early"));
         Optional<ByteString> late = Optional.of(ByteString.copyFromUtf8("late"));
-        Path first = folder.save(SnapshotFolderTest::database, NOON).file();
+        Path first = folder.save(SnapshotFolderTest::database, NOON, PLAIN).file();
         choices.onSaved(first, early);
         choices.follow(late);
         assertEquals(List.of(early, late), List.of(ChoiceFiles.read(ChoiceFiles.beside(first)), ChoiceFiles.read(ChoiceFiles.laterBeside(first))));
 
-        choices.onSaved(folder.save(SnapshotFolderTest::database, NOON.plusSeconds(1)).file(), late);
+        choices.onSaved(folder.save(SnapshotFolderTest::database, NOON.plusSeconds(1), PLAIN).file(), late);
         new SnapshotChoices(folder).follow(late);
         assertEquals(List.of("m-20260102T120000Z.db", "m-20260102T120000Z.db.choices", "m-20260102T120000Z.db.later.choices",
                 "m-20260102T120001Z.db", "m-20260102T120001Z.db.choices"), names());
@@ -150,7 +152,7 @@ class SnapshotFolderTest {
     @Test
     void restoredMemberKeepsTheLaterChoicesOfItsPredecessor() throws Exception {
         SnapshotFolder folder = folder("m");
-        Path newest = folder.save(SnapshotFolderTest::database, NOON).file();
+        Path newest = folder.save(SnapshotFolderTest::database, NOON, PLAIN).file();
         var before = new SnapshotChoices(folder);
         before.onSaved(newest, afterRollout(6));
         new SnapshotChoices(folder).follow(afterRollout(0));
@@ -167,18 +169,18 @@ class SnapshotFolderTest {
 
     @Test
     void clustersWithOneNameKeepEachOthersFiles() throws Exception {
-        Path first = sharedBy("one").save(SnapshotFolderTest::database, NOON).file();
-        sharedBy("other").save(SnapshotFolderTest::database, NOON);
-        keep(sharedBy("other"), 1, sharedBy("other").save(SnapshotFolderTest::database, NOON.plusSeconds(5)).time());
+        Path first = sharedBy("one").save(SnapshotFolderTest::database, NOON, PLAIN).file();
+        sharedBy("other").save(SnapshotFolderTest::database, NOON, PLAIN);
+        keep(sharedBy("other"), 1, sharedBy("other").save(SnapshotFolderTest::database, NOON.plusSeconds(5), PLAIN).time());
         assertEquals(List.of("default-20260102T120000Z.db", "default-20260102T120005Z.db"), names());
         assertEquals(List.of(new SnapshotFolder.Saved(first, NOON)), sharedBy("one").list());
     }
 
     @Test
     void copiedDiskKeepsTheFilesOfItsOriginal() throws Exception {
-        sharedBy("one").save(SnapshotFolderTest::database, NOON);
+        sharedBy("one").save(SnapshotFolderTest::database, NOON, PLAIN);
         Files.copy(disks.resolve("one/snapshots"), Files.createDirectory(disks.resolve("copy")).resolve("snapshots"));
-        keep(sharedBy("copy"), 1, sharedBy("copy").save(SnapshotFolderTest::database, NOON.plusSeconds(5)).time());
+        keep(sharedBy("copy"), 1, sharedBy("copy").save(SnapshotFolderTest::database, NOON.plusSeconds(5), PLAIN).time());
         assertEquals(List.of("default-20260102T120000Z.db", "default-20260102T120005Z.db"), names());
     }
 
@@ -199,17 +201,17 @@ class SnapshotFolderTest {
         "m.prod,    file:/peers, m.test,    file:/peers, 2",
         "10.0.0.1,  '',          10.0.0.2,  '',          2"})
     void newAddressKeepsTheRecordOnlyInTheSameList(String host, String peers, String laterHost, String laterPeers, int files) throws Exception {
-        advertising(host, peers).save(SnapshotFolderTest::database, NOON);
+        advertising(host, peers).save(SnapshotFolderTest::database, NOON, PLAIN);
         SnapshotFolder later = advertising(laterHost, laterPeers);
-        keep(later, 1, later.save(SnapshotFolderTest::database, NOON.plusSeconds(5)).time());
+        keep(later, 1, later.save(SnapshotFolderTest::database, NOON.plusSeconds(5), PLAIN).time());
         assertEquals(files, names().size());
     }
 
     @Test
     void onlyItsOwnUnfinishedFileIsRemoved() throws Exception {
         Files.createFile(path.resolve("default-20260102T120005Z.db.part"));
-        Files.move(sharedBy("one").save(SnapshotFolderTest::database, NOON).file(), path.resolve("default-20260102T120000Z.db.part"));
-        sharedBy("one").save(SnapshotFolderTest::database, NOON.plusSeconds(5));
+        Files.move(sharedBy("one").save(SnapshotFolderTest::database, NOON, PLAIN).file(), path.resolve("default-20260102T120000Z.db.part"));
+        sharedBy("one").save(SnapshotFolderTest::database, NOON.plusSeconds(5), PLAIN);
         assertEquals(List.of("default-20260102T120005Z.db.part", "default-20260102T120006Z.db"), names());
     }
 
@@ -218,20 +220,20 @@ class SnapshotFolderTest {
         folder("m").save(() -> {
             assertEquals(List.of("m-20260102T120000Z.db.part"), names());
             return database();
-        }, NOON);
+        }, NOON, PLAIN);
     }
 
     @Test
     void snapshotsFromTheFutureDisplaceNone() throws Exception {
         SnapshotFolder folder = folder("m");
-        folder.save(SnapshotFolderTest::database, NOON.plus(Duration.ofDays(365)));
-        keep(folder, 1, folder.save(SnapshotFolderTest::database, NOON.plusMillis(500)).time());
+        folder.save(SnapshotFolderTest::database, NOON.plus(Duration.ofDays(365)), PLAIN);
+        keep(folder, 1, folder.save(SnapshotFolderTest::database, NOON.plusMillis(500), PLAIN).time());
         assertEquals(List.of("m-20260102T120000Z.db", "m-20270102T120000Z.db"), names());
     }
 
     @Test
     void nameOfAMemberStaysInTheFolder() throws Exception {
-        folder("../a b").save(SnapshotFolderTest::database, NOON);
+        folder("../a b").save(SnapshotFolderTest::database, NOON, PLAIN);
         assertEquals(List.of("..%2Fa+b-20260102T120000Z.db"), names());
         assertEquals(1, folder("../a b").list().size());
     }
@@ -241,20 +243,20 @@ class SnapshotFolderTest {
         FakeSnapshot whole = database();
         var cut = new FakeSnapshot(whole.sizeBytes, Arrays.copyOf(whole.bytes, whole.bytes.length - 1));
         var noDatabase = new FakeSnapshot(whole.sizeBytes, new byte[whole.bytes.length]);
-        assertThrows(IOException.class, () -> folder("m").save(() -> cut, NOON));
-        assertThrows(IOException.class, () -> folder("m").save(() -> noDatabase, NOON));
+        assertThrows(IOException.class, () -> folder("m").save(() -> cut, NOON, PLAIN));
+        assertThrows(IOException.class, () -> folder("m").save(() -> noDatabase, NOON, PLAIN));
         assertEquals(List.of(), names());
     }
 
     @Test
     void snapshotThatWouldFillTheDiskIsNotBegun() throws Exception {
         var large = new FakeSnapshot(path.toFile().getTotalSpace(), new byte[0]);
-        assertTrue(assertThrows(IOException.class, () -> folder("m").save(() -> large, NOON)).getMessage().contains("bytes free"));
+        assertTrue(assertThrows(IOException.class, () -> folder("m").save(() -> large, NOON, PLAIN)).getMessage().contains("bytes free"));
     }
 
     @Test
     void cancelledSnapshotLeavesNoFile() throws Exception {
-        assertThrows(IOException.class, () -> new SnapshotFolder(path, "m", Optional.empty(), () -> true).save(SnapshotFolderTest::database, NOON));
+        assertThrows(IOException.class, () -> new SnapshotFolder(path, "m", Optional.empty(), () -> true).save(SnapshotFolderTest::database, NOON, PLAIN));
         assertEquals(List.of(), names());
     }
 

@@ -5,10 +5,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.tenon.api.Refusal;
 import io.tenon.api.StatusCode;
 import io.tenon.api.encryption.EncryptableFile;
+import io.tenon.api.encryption.MissingKeyException;
 import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.api.memory.HeapAccount;
 import io.tenon.bolt.BoltException;
 import io.tenon.bolt.BoltFile;
+import io.tenon.spi.encryption.BrokenSealException;
 import io.tenon.spi.history.HistoryArchive;
 import io.tenon.spi.storage.RowKeys;
 import io.tenon.wire.mvccpb.KeyValue;
@@ -48,6 +50,20 @@ final class BackupKeys implements Closeable {
         Map<ByteString, byte[]> rows(BoltFile file) throws IOException;
     }
 
+    /** Gives a snapshot the backup's key, if it needs that. */
+    @FunctionalInterface
+    interface Access {
+        EncryptableFile snapshotAt(Path path) throws IOException;
+
+        /** Without the bundle {@code backup}, the member has no such key. */
+        static Access of(List<HistoryArchive> archives) {
+            return path -> {
+                Optional<HistoryArchive> archive = archives.stream().findFirst();
+                return archive.isPresent() ? archive.get().snapshotAt(path) : EncryptableFile.existing(path, Optional.empty());
+            };
+        }
+    }
+
     private BackupKeys(Path path, BoltFile file, Map<ByteString, byte[]> rows, List<String> warnings) {
         this.warnings = warnings;
         this.path = path;
@@ -57,17 +73,26 @@ final class BackupKeys implements Closeable {
     }
 
     /** @throws io.tenon.api.RefusedException the file cannot be used; the message says why */
-    static BackupKeys open(Path path, RowChoice choice) throws IOException {
+    static BackupKeys open(Path path, Access access, RowChoice choice) throws IOException {
         if (!path.isAbsolute()) {
             throw refusal("give the whole path of the backup, because the node reads it: " + path);
         }
         if (!Files.isRegularFile(path) || !Files.isReadable(path)) {
             throw refusal("the node cannot read the file " + path);
         }
-        List<String> warnings = checkHash(path);
+        EncryptableFile snapshot;
+        List<String> warnings;
+        try {
+            snapshot = access.snapshotAt(path);
+            warnings = checkHash(snapshot);
+        } catch (MissingKeyException missing) {
+            throw refusal(path + " is encrypted with the backup's key " + missing.keyId() + ", which this member does not have in --tenon-backup-key-file");
+        } catch (BrokenSealException damaged) {
+            throw refusal(path + ": " + damaged.getMessage());
+        }
         BoltFile file;
         try {
-            file = BoltFile.open(path);
+            file = BoltFile.open(snapshot.open());
         } catch (BoltException noDatabase) {
             throw refusal(path + " is no snapshot of etcd: " + noDatabase.getMessage());
         }
@@ -91,27 +116,27 @@ final class BackupKeys implements Closeable {
     }
 
     /** Returns the warning for a copied database, which has whole sectors and no hash; then only its pages are checked. */
-    private static List<String> checkHash(Path path) throws IOException {
-        long sizeBytes = Files.size(path);
+    private static List<String> checkHash(EncryptableFile snapshot) throws IOException {
+        long sizeBytes = snapshot.sizeBytes();
         if (SnapshotTrailer.isBareDatabase(sizeBytes)) {
             return List.of("the file has no SHA-256, so a changed value would not be noticed: it is a copied database, or a snapshot that lost its end");
         }
         if (!SnapshotTrailer.isPresent(sizeBytes)) {
-            throw refusal(path + " is truncated or no snapshot: its " + sizeBytes + " bytes are neither whole pages nor pages with a SHA-256");
+            throw refusal(snapshot + " is truncated or no snapshot: its " + sizeBytes + " bytes are neither whole pages nor pages with a SHA-256");
         }
         try {
-            SnapshotTrailer.readChecked(EncryptableFile.plain(path), sizeBytes - SnapshotTrailer.BYTES, (_, _) -> { });
+            SnapshotTrailer.readChecked(snapshot, sizeBytes - SnapshotTrailer.BYTES, (_, _) -> { });
         } catch (EOFException cut) {
-            throw refusal(path + " became shorter while it was read");
+            throw refusal(snapshot + " became shorter while it was read");
         } catch (SnapshotTrailer.MismatchException damaged) {
-            throw refusal(path + " is damaged: its SHA-256 does not match");
+            throw refusal(snapshot + " is damaged: its SHA-256 does not match");
         }
         return List.of();
     }
 
     /** Visits all rows up to a revision, in their order. */
-    static void replay(Path path, long lastRevision, HistoryArchive.Rows rows) throws IOException {
-        open(path, file -> {
+    static void replay(Path path, Access access, long lastRevision, HistoryArchive.Rows rows) throws IOException {
+        open(path, access, file -> {
             file.scan(BUCKET, new byte[0], endRow(lastRevision), (row, value) -> {
                 KeyValue version = parse(value);
                 if (RowKeys.isTombstone(row)) {

@@ -44,7 +44,7 @@ final class ClusterPurge {
      * @param isBackupStopped whether flags ask for a backup or for snapshots, which cannot be searched because their bundle does not run
      */
     record Member(String name, Path dataDirectory, CatchUp catchUp, Supplier<Optional<HistoryArchive>> archive, Supplier<ScheduledSnapshots.Listing> snapshots,
-                  Supplier<String> snapshotFolder, Supplier<Optional<PreviousStore>> previousStore, BooleanSupplier isBackupStopped) {
+                  Supplier<String> snapshotFolder, Supplier<Optional<PreviousStore>> previousStore, BooleanSupplier isBackupStopped, BackupKeys.Access access) {
 
         /** The default folder may have snapshots from before the flag was set. */
         List<Path> snapshotFolders() {
@@ -101,7 +101,7 @@ final class ClusterPurge {
             // Without the key, whose name may be the secret.
             LOG.info("purged deleted keys values={} records={} not-compacted={}", result.values(), result.records(), result.notCompacted());
         }
-        RemainingCopies copies = new RemainingCopies(member.name(), target, interpretation, progress);
+        RemainingCopies copies = new RemainingCopies(member, target, interpretation, progress);
         lag.ifPresent(reason -> copies.add(Source.MEMBER, reason, "wait until it has caught up"));
         if (result.notCompacted() > 0) {
             copies.add(Source.HISTORY, "the store's history has such values", "run:  etcdctl compact --physical " + result.compactRevision());

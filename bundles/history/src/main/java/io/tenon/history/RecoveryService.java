@@ -126,7 +126,7 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, KeyFol
         recorder = new RecorderThread(host, () -> RecorderThread.open(interpretation, node, config, keyring));
         purge = new ClusterPurge(new ClusterPurge.Member(config.name(), config.dataDirectory().toAbsolutePath(), this::awaitDeletions,
                 this::archive, this::snapshotsForRestore, () -> config.flags().getOrDefault("tenon-snapshot-dir", ""), swaps::previous,
-                () -> archives.isEmpty() && ClusterPurge.asksForBackup(config.flags())),
+                () -> archives.isEmpty() && ClusterPurge.asksForBackup(config.flags()), BackupKeys.Access.of(archives)),
                 recorder, new PeerPurges(self, book, peerCalls, links, cluster));
         purgeEndpoint = new PurgeEndpoint(self, purge::runForPeer);
         timer.scheduleWithFixedDelay(this::expire, 1, 1, TimeUnit.MINUTES);
@@ -359,7 +359,7 @@ public final class RecoveryService implements KeyRecovery, HistoryKeeper, KeyFol
         RecorderThread.Opened open = recorder.await();
         NodeRequests writer = listener.command().map(command -> writerOf(command, request.target())).orElse(node);
         Optional<String> warning = prepare(request.mode(), writer);
-        var member = new Restoration.Member(writer, open, folder, objectsTurn, archive(), this::snapshotsForRestore, authors);
+        var member = new Restoration.Member(writer, open, folder, objectsTurn, archive(), this::snapshotsForRestore, BackupKeys.Access.of(archives), authors);
         Restoration restoration = new Restoration(member, request, options, listener);
         try {
             RestoreResult result = restoration.run(warning);

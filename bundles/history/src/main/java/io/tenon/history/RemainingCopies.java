@@ -34,13 +34,15 @@ final class RemainingCopies {
             + "passed after its next full copy";
 
     private final String member;
+    private final BackupKeys.Access access;
     private final PurgeTarget target;
     private final Interpretation interpretation;
     private final Consumer<String> progress;
     private final List<Remainder> found = new ArrayList<>();
 
-    RemainingCopies(String member, PurgeTarget target, Interpretation interpretation, Consumer<String> progress) {
-        this.member = member;
+    RemainingCopies(ClusterPurge.Member member, PurgeTarget target, Interpretation interpretation, Consumer<String> progress) {
+        this.member = member.name();
+        access = member.access();
         this.target = target;
         this.interpretation = interpretation;
         this.progress = progress;
@@ -141,7 +143,7 @@ final class RemainingCopies {
 
     private boolean hasPurged(Path database, long lastRevision) throws IOException {
         boolean[] isFound = {false};
-        BackupKeys.replay(database, lastRevision, new HistoryArchive.Rows() {
+        BackupKeys.replay(database, access, lastRevision, new HistoryArchive.Rows() {
             @Override
             public void onPut(long revision, ByteString key, Supplier<KeyValue> version) {
                 isFound[0] = isFound[0] || target.mayHave(key) && isPurged(version.get());

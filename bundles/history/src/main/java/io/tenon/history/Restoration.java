@@ -89,7 +89,7 @@ final class Restoration {
      * @param snapshots   lists its scheduled snapshots
      */
     record Member(NodeRequests node, RecorderThread.Opened records, Path folder, ReentrantLock objectsTurn, Optional<HistoryArchive> archive,
-                  Supplier<ScheduledSnapshots.Listing> snapshots, ChangeAuthors authors) {
+                  Supplier<ScheduledSnapshots.Listing> snapshots, BackupKeys.Access access, ChangeAuthors authors) {
     }
 
     Restoration(Member member, RestoreRequest request, RestoreOptions options, RestoreListener listener) throws InterruptedException {

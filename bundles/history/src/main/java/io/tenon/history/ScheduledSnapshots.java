@@ -1,6 +1,7 @@
 package io.tenon.history;
 
 import io.tenon.api.backup.BackupStatus;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.bolt.BoltFile;
 import io.tenon.history.DeletedGroups.Group;
 import io.tenon.spi.history.HistoryArchive;
@@ -70,14 +71,14 @@ final class ScheduledSnapshots {
         } catch (IOException unreadable) {
             return new Listing(List.of(), List.of("the folder of scheduled snapshots cannot be read: " + unreadable));
         }
-        return describe(newestFirst, times, currentRevision);
+        return describe(newestFirst, BackupKeys.Access.of(archives), times, currentRevision);
     }
 
     /**
      * A file does not say which history it is of. The records of times begin anew with a restored data directory, so a file counts as the member's own if it
      * is not older than they are, and has a revision that fits its time.
      */
-    private Listing describe(List<BackupStatus.Snapshot> newestFirst, RevisionTimes times, long currentRevision) {
+    private Listing describe(List<BackupStatus.Snapshot> newestFirst, BackupKeys.Access access, RevisionTimes times, long currentRevision) {
         known.keySet().retainAll(Set.copyOf(newestFirst));
         if (newestFirst.isEmpty()) {
             return new Listing(List.of(), List.of());
@@ -89,7 +90,7 @@ final class ScheduledSnapshots {
             try {
                 Revisions revisions = known.get(snapshot);
                 if (revisions == null) {
-                    revisions = read(snapshot.file());
+                    revisions = read(access.snapshotAt(snapshot.file()));
                     known.put(snapshot, revisions);
                 }
                 boolean isOwn = recorded.lastRecorded(snapshot.time()).isPresent() && revisions.last <= currentRevision
@@ -102,8 +103,8 @@ final class ScheduledSnapshots {
         return new Listing(found, failures);
     }
 
-    private static Revisions read(Path path) throws IOException {
-        try (BoltFile file = BoltFile.open(path)) {
+    private static Revisions read(EncryptableFile snapshot) throws IOException {
+        try (BoltFile file = BoltFile.open(snapshot.open())) {
             long first = 1;
             for (String mark : COMPACTION_MARKS) {
                 first = Math.max(first, file.value(META, mark.getBytes(StandardCharsets.US_ASCII)).filter(RowKeys::isWellFormed).map(RowKeys::uncheckedMain)

@@ -72,7 +72,7 @@ final class SourceChain {
                     if (!saved.has(revisions.last())) {
                         throw new IOException("it ends before revision " + revisions.last());
                     }
-                    BackupKeys.replay(saved.file(), revisions.last(), rows);
+                    BackupKeys.replay(saved.file(), member.access(), revisions.last(), rows);
                 })));
     }
 

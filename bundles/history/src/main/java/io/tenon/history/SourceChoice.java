@@ -145,7 +145,7 @@ final class SourceChoice {
     }
 
     private BackupKeys open(Path snapshot, BackupKeys.RowChoice choice) throws IOException {
-        BackupKeys keys = BackupKeys.open(snapshot, choice);
+        BackupKeys keys = BackupKeys.open(snapshot, member.access(), choice);
         warnings.addAll(keys.warnings());
         return keys;
     }

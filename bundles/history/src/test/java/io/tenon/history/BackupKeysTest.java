@@ -6,21 +6,27 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.RefusedException;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.api.maintenance.SnapshotTrailer;
 import io.tenon.bolt.BoltSource;
 import io.tenon.bolt.BoltWriter;
+import io.tenon.spi.encryption.MasterKey;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BackupKeysTest {
+    private static final BackupKeys.RowChoice ALL = BackupKeys.newest(ByteString.EMPTY, Long.MAX_VALUE, _ -> true);
+
     @TempDir
     private Path folder;
 
@@ -45,7 +51,7 @@ class BackupKeysTest {
     private List<String> warnings(int cutBytes) throws IOException {
         byte[] whole = snapshot();
         try (BackupKeys keys = BackupKeys.open(Files.write(folder.resolve("db"), Arrays.copyOf(whole, whole.length - cutBytes)),
-                BackupKeys.newest(ByteString.EMPTY, Long.MAX_VALUE, _ -> true))) {
+                BackupKeys.Access.of(List.of()), ALL)) {
             assertTrue(keys.next().isPresent());
             return keys.warnings();
         }
@@ -56,6 +62,20 @@ class BackupKeysTest {
         for (int cutBytes : new int[] {1, 10, 31, 33, 512, 544, 4096, 4128}) {
             assertThrows(RefusedException.class, () -> warnings(cutBytes), cutBytes + " bytes");
         }
+    }
+
+    @Test
+    void encryptedSnapshotNeedsTheBackupsKey() throws IOException {
+        MasterKey key = MasterKey.of(new byte[32]);
+        var file = new EncryptableFile(folder.resolve("db"), Optional.of(key));
+        try (OutputStream content = file.writer(Files.newOutputStream(file.path()))) {
+            content.write(snapshot());
+        }
+        try (BackupKeys keys = BackupKeys.open(file.path(), _ -> file, ALL)) {
+            assertEquals("/app/a", keys.next().orElseThrow().getKey().toStringUtf8());
+            assertEquals(List.of(), keys.warnings());
+        }
+        assertTrue(assertThrows(RefusedException.class, () -> BackupKeys.open(file.path(), BackupKeys.Access.of(List.of()), ALL)).getMessage().contains(key.id()));
     }
 
     @Test

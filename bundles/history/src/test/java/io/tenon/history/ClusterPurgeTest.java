@@ -95,7 +95,7 @@ class ClusterPurgeTest {
             var peers = new PeerPurges(self, fake(PeerBook.class, (_, _, _) -> page), (_, request, _, reply) -> port.accept(request, reply),
                     fake(PeerLinks.class, (_, _, _) -> Optional.of(new PeerVersion(program, 3, 5))), fake(Cluster.class, ClusterPurgeTest::listMembers));
             purge = new ClusterPurge(new ClusterPurge.Member(name, data, () -> catchUp.await(), () -> archive, () -> new Listing(snapshots, List.of()),
-                    () -> snapshotFolder, () -> previous, () -> ClusterPurge.asksForBackup(flagsOfStoppedBackup)), thread, peers);
+                    () -> snapshotFolder, () -> previous, () -> ClusterPurge.asksForBackup(flagsOfStoppedBackup), BackupKeys.Access.of(List.of())), thread, peers);
             endpoint = new PurgeEndpoint(self, purge::runForPeer);
         }
 

@@ -146,7 +146,7 @@ abstract class RestoringMember {
 
     RestoreResult undo(RestoreRequest.Target target, Handling handling) throws InterruptedException, IOException {
         var member = new Restoration.Member(keyspace.node(), open, folder, new ReentrantLock(), archive,
-                () -> new ScheduledSnapshots.Listing(List.of(), List.of()), fake(ChangeAuthors.class, Map.of()));
+                () -> new ScheduledSnapshots.Listing(List.of(), List.of()), BackupKeys.Access.of(List.of()), fake(ChangeAuthors.class, Map.of()));
         var request = new RestoreRequest(target, filter, mode, Leaseless.LEAVE_OUT, created);
         var options = new RestoreOptions(Optional.empty(), Optional.empty(), handling, Duration.ZERO, Optional.empty(), OptionalLong.empty(),
                 RestoreOptions.Leased.LEAVE);

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -20,15 +21,18 @@ import java.util.Optional;
  */
 final class RowIndex implements Closeable {
     private static final int PARTITIONS = 256;
-    /** 128 bits of the key's SHA-256, the number of the row, and its role. */
+    /** 128 bits of the key's salted SHA-256, the number of the row, and its role. */
     private static final int KEY_BYTES = 21;
     private static final int HEAD_BYTES = 36;
+    private static final int SALT_BYTES = 16;
     private static final int NONE = -1;
 
     private final ScratchFile file;
     private final ScratchFile.RecordList heads;
     private final List<ScratchFile.RecordList> partitions = new ArrayList<>();
     private final MessageDigest sha256;
+    /** Only in memory, so that a guessed name of a key cannot be confirmed from the disk. */
+    private final byte[] salt = new byte[SALT_BYTES];
     private final BitSet chosen = new BitSet();
     private final BitSet deletedAgain = new BitSet();
     private int rows;
@@ -68,6 +72,7 @@ final class RowIndex implements Closeable {
         } catch (NoSuchAlgorithmException missing) {
             throw new IllegalStateException("every Java platform has SHA-256", missing);
         }
+        new SecureRandom().nextBytes(salt);
         file = new ScratchFile(folder);
         heads = file.new RecordList(HEAD_BYTES);
         for (int number = 0; number < PARTITIONS; number++) {
@@ -81,6 +86,7 @@ final class RowIndex implements Closeable {
         }
         heads.add().putLong(row.revision()).putLong(row.sub()).putLong(row.lease()).putInt(row.object()).putInt(row.kv().arrayOffset())
                 .putInt(row.kv().remaining());
+        sha256.update(salt);
         sha256.update(row.key().asReadOnlyByteBuffer());
         byte[] hash = sha256.digest();
         partitions.get(Byte.toUnsignedInt(hash[2 * Long.BYTES])).add().put(hash, 0, 2 * Long.BYTES).putInt(rows++).put(number(role));

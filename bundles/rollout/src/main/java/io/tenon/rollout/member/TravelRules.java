@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
 /** The flags whose values never go from one member to another. The sender and each receiver apply these rules. */
 public final class TravelRules {
     private static final Pattern PATH = Pattern.compile(".*-(file|dir|path|folder|directory)|log-outputs");
+    /** Each member reads its own copy of the file, so the key itself does not travel. */
+    private static final Set<String> KEY_FILES = Set.of("tenon-encryption-key-file", "tenon-backup-key-file");
     private static final Pattern TRUST = Pattern.compile("(.*-)?(tls|certs?|cacert|cipher|password|secret|credentials?|insecure|unsafe|auth|bcrypt|pprof)(-.*)?"
             + "|.*-(key|token)|tenon-rollout.*|tenon-backup-allow-plain");
     private static final Pattern OWN = Pattern.compile("name|.*-urls|initial-cluster.*|discovery.*|force-new-cluster|distributed-tracing-instance-id"
@@ -27,7 +29,7 @@ public final class TravelRules {
         String reason;
         if (!Secrets.shown(flag, value).equals(value) || DeclaredFlags.has(flag, BundleFlags.Trait.SECRET)) {
             reason = "has a secret";
-        } else if (PATH.matcher(flag).matches()) {
+        } else if (PATH.matcher(flag).matches() && !KEY_FILES.contains(flag)) {
             reason = "names a path";
         } else if (TRUST.matcher(flag).matches() || FlagTable.find(flag).filter(known -> known.group() == Flag.Group.SECURITY).isPresent()) {
             reason = "concerns TLS or trust";

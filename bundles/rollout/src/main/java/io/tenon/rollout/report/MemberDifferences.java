@@ -31,7 +31,7 @@ public final class MemberDifferences {
     static final String UNKNOWN_VALUE = "unknown";
     /** Flags that are meant to differ, or that count only when a data directory is created. They are compared only with a choice. */
     private static final Pattern INDIVIDUAL_FLAGS = Pattern.compile("tenon-leader-priority|distributed-tracing-instance-id|initial-cluster.*|discovery.*"
-            + "|force-new-cluster|tenon-unsafe-rejoin|tenon-found.*|tenon-storage-engine");
+            + "|force-new-cluster|tenon-unsafe-rejoin|tenon-found.*|tenon-storage-engine|tenon-(encryption|backup)-key-file");
 
     /**
      * One subject that differs.

@@ -24,7 +24,7 @@ class MemberPolicyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"cert-file", "peer-trusted-ca-file", "client-cert-auth", "cipher-suites", "tls-min-version", "cors", "host-whitelist", "auth-token",
-        "bcrypt-cost", "log-outputs", "tenon-audit-dir", "tenon-backup-key-file", "tenon-backup-allow-plain", "tenon-require-auth", "tenon-rollout",
+        "bcrypt-cost", "log-outputs", "tenon-audit-dir", "peer-key-file", "tenon-backup-allow-plain", "tenon-require-auth", "tenon-rollout",
         "tenon-rollout-locked", "tenon-rollout-signers-file", "unsafe-no-fsync", "name", "listen-client-urls", "initial-cluster-state", "discovery-password",
         "enable-pprof", "example-api-key"})
     void secretsPathsAndTrustNeverTravel(String flag) {
@@ -35,7 +35,7 @@ class MemberPolicyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"quota-backend-bytes", "auto-compaction-retention", "snapshot-count", "max-request-bytes", "log-level", "tenon-audit", "tenon-protect",
-        "tenon-backup-url", "tenon-backup-keep", "enable-distributed-tracing", "tenon-leader-priority"})
+        "tenon-backup-url", "tenon-backup-keep", "enable-distributed-tracing", "tenon-leader-priority", "tenon-backup-key-file"})
     void ordinarySettingsTravel(String flag) {
         assertEquals(Optional.empty(), OPEN.refusal(ChoiceSubject.setting(flag), Optional.of("1")));
     }

@@ -1,5 +1,6 @@
 package io.tenon.members;
 
+import io.tenon.api.encryption.Keyring;
 import io.tenon.runtime.member.folder.DataDirectory;
 import io.tenon.runtime.member.folder.LocalEngineDirectory;
 import io.tenon.runtime.member.storage.EngineDirectory;
@@ -21,6 +22,7 @@ final class CrashingDirectory implements EngineDirectory {
     private final Path data;
     private final Path engines;
     private final CrashPoints crashPoints;
+    private final Keyring keys = new Keyring();
     Replacing replacing = Manifest::write;
     /** Replaces the real free space of the disk. */
     volatile OptionalLong free = OptionalLong.empty();
@@ -45,6 +47,11 @@ final class CrashingDirectory implements EngineDirectory {
         crashPoints.pass("before " + what);
         change.make();
         crashPoints.pass("after " + what);
+    }
+
+    @Override
+    public Keyring keys() {
+        return keys;
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.tenon.api.consensus.ConfState;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.consensus.SnapshotOutcome;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.api.kv.RangeResult;
 import io.tenon.api.status.Lack;
 import io.tenon.api.swap.SwapPlan;
@@ -25,10 +26,12 @@ import io.tenon.runtime.member.swap.SwapRunner;
 import io.tenon.servers.FileTree;
 import io.tenon.spi.state.StateMachine;
 import io.tenon.spi.storage.StorageEngine;
+import io.tenon.spi.storage.export.DatabaseForm;
 import io.tenon.spi.transport.OutgoingSnapshot;
 import io.tenon.storage.bolt.BoltEngine;
 import io.tenon.storage.memory.MemoryEngine;
 import io.tenon.storage.mvstore.MvStoreEngine;
+import io.tenon.testkit.TestKey;
 import io.tenon.testkit.state.RecordedReply;
 import io.tenon.wire.etcdserverpb.InternalRaftRequest;
 import io.tenon.wire.etcdserverpb.LeaseGrantRequest;
@@ -39,10 +42,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -210,6 +215,26 @@ class SnapshotTransferTest {
         assertTrue(cluster.refusals.stream().allMatch(text -> text.contains("page")), cluster.refusals.toString());
         cluster.converge();
         assertEquals(List.of(), behind.failures);
+    }
+
+    /** The file is inspected when it is complete, as a kill at that moment would leave it. */
+    @Test
+    void receivedDatabaseIsUnreadableWithAKey() throws Exception {
+        start(new MemoryEngine()).form = SnapshotForm.DATABASE;
+        InProcessMember behind = cluster.fallBehind("c");
+        cluster.fill("planted", 3);
+        behind.parts.generations().keys().set(Optional.of(new TestKey(1)), List.of());
+        List<String> stored = new ArrayList<>();
+        behind.databaseFiles.form(Optional.of((DatabaseForm) Proxy.newProxyInstance(DatabaseForm.class.getClassLoader(), new Class<?>[] {DatabaseForm.class},
+                (_, method, arguments) -> {
+                    stored.add(Files.readString(((EncryptableFile) arguments[0]).path(), StandardCharsets.ISO_8859_1));
+                    return method.invoke(new EtcdDatabase(), arguments);
+                })));
+        cluster.heal("c");
+        cluster.converge();
+        assertEquals(1, behind.read("planted2", true).answer().count());
+        assertFalse(stored.isEmpty() || stored.getFirst().contains("planted"));
+        assertEquals(List.of(), behind.receivedDatabases());
     }
 
     private static InputStream otherKindOfPage(InputStream stream) {

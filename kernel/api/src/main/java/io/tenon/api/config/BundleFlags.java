@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -174,6 +175,15 @@ public record BundleFlags(String bundle, List<Declared> flags, Map<Setting, Stri
      * @throws BadFlagException the check refuses the flags, or cannot run; only in the second case it has a cause
      */
     public void check(NodeConfig config, Classes classes) {
+        run(FlagCheck::check, config, classes);
+    }
+
+    /** As {@link #check}, before flags change while the node runs. */
+    public void checkChange(NodeConfig config, Classes classes) {
+        run(FlagCheck::checkChange, config, classes);
+    }
+
+    private void run(BiConsumer<FlagCheck, NodeConfig> method, NodeConfig config, Classes classes) {
         if (!settings.containsKey(Setting.CHECK) || changed(config).isEmpty()) {
             return;
         }
@@ -184,7 +194,7 @@ public record BundleFlags(String bundle, List<Declared> flags, Map<Setting, Stri
             Class<?> check = classes.load(name);
             // The launcher runs a check without the framework, which sets this loader for all other calls.
             thread.setContextClassLoader(check.getClassLoader());
-            check.asSubclass(FlagCheck.class).getConstructor().newInstance().check(config);
+            method.accept(check.asSubclass(FlagCheck.class).getConstructor().newInstance(), config);
         } catch (BadFlagException refused) {
             throw new BadFlagException(refused.reason(), Secrets.message(String.valueOf(refused.getMessage()), config));
         } catch (ReflectiveOperationException | RuntimeException | Error failure) {

@@ -12,6 +12,7 @@ import java.nio.channels.NonWritableChannelException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -87,6 +88,16 @@ public final class EncryptableFile {
     public static Optional<String> keyIdOf(Path path) throws IOException {
         byte[] header = headerOf(path);
         return hasMagic(header) ? Optional.of(HexFormat.of().formatHex(checked(header), ID_AT, SALT_AT)) : Optional.empty();
+    }
+
+    /** True if a file has bytes, and is not encrypted. False if it has been removed. */
+    public static boolean hasPlainContent(Path path) throws IOException {
+        try {
+            byte[] header = headerOf(path);
+            return header.length > 0 && !hasMagic(header);
+        } catch (NoSuchFileException removed) {
+            return false;
+        }
     }
 
     private static byte[] headerOf(Path path) throws IOException {

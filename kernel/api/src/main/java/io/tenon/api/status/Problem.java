@@ -27,7 +27,7 @@ public record Problem(Kind kind, String subject, String text, Optional<String> b
         MEMORY,
         /** A backup or a scheduled snapshot cannot be made. */
         BACKUP,
-        /** The members have different keys for the backup. */
+        /** The members have different keys for the backup, although their flags name the same file. */
         BACKUP_KEYS,
         /** A protection that is asked for does not run. */
         PROTECTION,

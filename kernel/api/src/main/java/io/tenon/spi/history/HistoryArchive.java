@@ -2,10 +2,12 @@ package io.tenon.spi.history;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.backup.BackupStatus;
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.api.history.KeyVersion;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -70,6 +72,9 @@ public interface HistoryArchive {
 
     /** The member's scheduled snapshots, newest first, whether or not it has a continuous backup. Fails if their folder cannot be read. */
     List<BackupStatus.Snapshot> listSnapshots() throws IOException;
+
+    /** Any snapshot, with the backup's key if it is encrypted. Another key gives a {@link io.tenon.api.encryption.MissingKeyException}. */
+    EncryptableFile snapshotAt(Path file) throws IOException;
 
     /**
      * Deletions of keys that belong together, from the first to the last revision.

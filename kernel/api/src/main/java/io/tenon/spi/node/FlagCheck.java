@@ -17,4 +17,9 @@ public interface FlagCheck {
      * @throws io.tenon.api.config.BadFlagException with one line for the operator that names the flag
      */
     void check(NodeConfig config);
+
+    /** Called in the place of {@link #check} before flags change while the node runs. It may also refuse values that must not end a start. */
+    default void checkChange(NodeConfig config) {
+        check(config);
+    }
 }

@@ -2,6 +2,7 @@ package io.tenon.blackbox.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.blackbox.EtcdPrograms;
 import io.tenon.blackbox.EtcdServer;
@@ -12,6 +13,7 @@ import io.tenon.blackbox.TenonUtil;
 import io.tenon.harness.AwaitStart;
 import io.tenon.servers.Await;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,6 +76,33 @@ class ScheduledSnapshotsIT {
             assertFalse(server.log().contains(SAVED), server.log());
             assertEquals(1, snapshots(saved).size());
         }
+    }
+
+    @Test
+    void encryptionCoversEarlierAndLaterSnapshots() throws IOException {
+        Path saved = folder.resolve("node.etcd/snapshots");
+        Path backupKey = folder.resolve("backup.key");
+        String encryption = "config set tenon-encryption-key-file=" + Files.writeString(folder.resolve("store.key"), "1".repeat(64));
+        try (var server = TenonServer.start(folder.resolve("node.etcd"), "--tenon-snapshot-every=1h")) {
+            server.awaitPrinted(SAVED);
+            Etcdctl.ok(server.endpoint(), "put", "/app/a", "planted");
+            server.shell().run("backup save").ok();
+            assertTrue(server.shell().run(encryption).err().contains("Also set --tenon-backup-key-file"));
+            String both = encryption + " tenon-backup-key-file=" + backupKey;
+            assertTrue(server.shell().run(both).err().contains(backupKey + " does not exist"));
+
+            Files.writeString(backupKey, "2".repeat(64));
+            server.shell().run(both).ok();
+            server.awaitPrinted("all files have the current key");
+            Path earlier = snapshots(saved).getLast();
+            server.shell().run("backup save").ok();
+            for (Path file : snapshots(saved)) {
+                assertTrue(Files.readString(file, StandardCharsets.ISO_8859_1).startsWith("TENONENC"), file::toString);
+            }
+            server.shell().run("restore /app/ --from " + earlier + " --into /copy/ --yes").ok();
+            assertEquals("planted", Etcdctl.ok(server.endpoint(), "get", "/copy/a", "--print-value-only"));
+        }
+        TenonUtil.ok("snapshot", "status", snapshots(saved).getLast(), "--key-file", backupKey);
     }
 
     @Test

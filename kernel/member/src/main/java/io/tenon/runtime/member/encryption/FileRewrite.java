@@ -1,5 +1,6 @@
 package io.tenon.runtime.member.encryption;
 
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.api.history.ChangeAuthors;
 import io.tenon.api.swap.SwapPhase;
 import io.tenon.api.swap.SwapProgress;
@@ -152,6 +153,16 @@ final class FileRewrite {
         Path audit = data.root().resolve(ChangeAuthors.FOLDER);
         if (Files.isDirectory(audit, LinkOption.NOFOLLOW_LINKS)) {
             found.add(audit);
+        }
+        // The bundle backup encrypts its own scheduled snapshots, but only while it runs and has a key. etcd may have left received databases.
+        for (Path folder : Stream.of(data.root().resolve("snapshots"), data.snap()).filter(Files::isDirectory).toList()) {
+            try (var entries = Files.newDirectoryStream(folder, "{*.db,*.db.part,db.tmp.*}")) {
+                for (Path file : entries) {
+                    if (Files.isRegularFile(file) && EncryptableFile.hasPlainContent(file)) {
+                        found.add(file);
+                    }
+                }
+            }
         }
         return found.stream().sorted().toList();
     }

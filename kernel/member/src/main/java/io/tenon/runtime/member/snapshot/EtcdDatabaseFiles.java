@@ -4,11 +4,13 @@ import io.tenon.api.config.DatabasePlaceholder;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.api.encryption.EncryptableFile;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.runtime.member.storage.GradualDeletion;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.export.DatabaseForm;
 import io.tenon.spi.storage.export.ExportedRows;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -90,23 +92,25 @@ public final class EtcdDatabaseFiles {
         }
     }
 
-    /** Saves a received file; it need not survive a crash. A failure leaves no file. */
-    Path save(long index, InputStream database, ReceptionMeter meter) throws IOException {
-        Path file = folder.orElseThrow(() -> new IOException("this node has no disk")).resolve(RECEIVED.formatted(index));
-        boolean whole = false;
-        try (OutputStream out = Files.newOutputStream(file)) {
+    /**
+     * Saves a received file; it need not survive a crash. A failure leaves no file.
+     *
+     * @param key decides whether the file is encrypted
+     */
+    EncryptableFile save(long index, InputStream database, ReceptionMeter meter, Keyring.Use key) throws IOException {
+        var file = EncryptableFile.temporary(folder.orElseThrow(() -> new IOException("this node has no disk")).resolve(RECEIVED.formatted(index)), key);
+        try (OutputStream stored = Files.newOutputStream(file.path());
+             OutputStream out = file.writer(file.isEncrypted() ? new BufferedOutputStream(stored, COPY_BYTES) : stored)) {
             byte[] piece = new byte[COPY_BYTES];
             for (int count = database.read(piece); count >= 0; count = database.read(piece)) {
                 meter.add(count);
                 out.write(piece, 0, count);
             }
-            whole = true;
-            return file;
-        } finally {
-            if (!whole) {
-                discard(file);
-            }
+        } catch (IOException | RuntimeException failure) {
+            discard(file.path());
+            throw failure;
         }
+        return file;
     }
 
     /** A failure is only a warning, because the next start removes the file. */

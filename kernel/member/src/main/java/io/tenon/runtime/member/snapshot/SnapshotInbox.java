@@ -7,6 +7,7 @@ import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
 import io.tenon.api.consensus.Snapshot;
 import io.tenon.api.encryption.EncryptableFile;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.api.status.Lack;
 import io.tenon.runtime.member.snapshot.IncomingState.IncomingDatabase;
 import io.tenon.runtime.member.storage.EngineGenerations;
@@ -18,7 +19,6 @@ import io.tenon.spi.storage.export.DatabaseForm;
 import io.tenon.spi.transport.PeerInbox;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -76,13 +76,14 @@ final class SnapshotInbox implements PeerInbox {
     public void receiveDatabase(Message message, InputStream database) throws IOException {
         DatabaseForm form = parts.databaseFiles().form();
         receive(message, () -> {
-            Path file = parts.databaseFiles().save(message.snapshot().index(), database, meter());
-            try {
-                Snapshot snapshot = form.snapshotOf(EncryptableFile.plain(file), message);
-                return take(snapshot, new IncomingDatabase(form, EncryptableFile.plain(file), mark -> mark,
-                        (mark, _) -> confState(mark, snapshot), snapshot.data().toStringUtf8()));
-            } finally {
-                parts.databaseFiles().discard(file);
+            try (Keyring.Use key = parts.generations().keys().use()) {
+                EncryptableFile file = parts.databaseFiles().save(message.snapshot().index(), database, meter(), key);
+                try {
+                    Snapshot snapshot = form.snapshotOf(file, message);
+                    return take(snapshot, new IncomingDatabase(form, file, mark -> mark, (mark, _) -> confState(mark, snapshot), snapshot.data().toStringUtf8()));
+                } finally {
+                    parts.databaseFiles().discard(file.path());
+                }
             }
         });
     }

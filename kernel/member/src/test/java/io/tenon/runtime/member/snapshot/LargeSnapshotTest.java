@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.tenon.api.encryption.Keyring;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,14 +38,14 @@ class LargeSnapshotTest {
     @Test
     void receptionReportsProgress() throws IOException {
         AtomicInteger reports = new AtomicInteger();
-        EtcdDatabaseFiles.in(folder).save(1, database(), new ReceptionMeter(() -> ReceptionMeter.MIN_FREE_BYTES, reports::incrementAndGet));
+        EtcdDatabaseFiles.in(folder).save(1, database(), new ReceptionMeter(() -> ReceptionMeter.MIN_FREE_BYTES, reports::incrementAndGet), new Keyring().use());
         assertEquals(2, reports.get());
     }
 
     @Test
     void receptionEndsBeforeTheDiskIsFull() throws IOException {
         ReceptionMeter meter = new ReceptionMeter(() -> ReceptionMeter.MIN_FREE_BYTES - 1, () -> { });
-        IOException refused = assertThrows(IOException.class, () -> EtcdDatabaseFiles.in(folder).save(1, database(), meter));
+        IOException refused = assertThrows(IOException.class, () -> EtcdDatabaseFiles.in(folder).save(1, database(), meter, new Keyring().use()));
         assertTrue(refused.getMessage().matches(".*127 MiB left.*reserve of 128 MiB"), refused::getMessage);
         try (Stream<Path> left = Files.list(folder)) {
             assertEquals(0, left.count());

@@ -210,7 +210,7 @@ final class BundleUpdater {
     void checkFlags(BundleJar jar, BundleFlags declared, NodeConfig next) {
         Optional<Bundle> bundle = framework.find(jar.symbolicName()).filter(installed -> installed.getState() == Bundle.ACTIVE);
         try (URLClassLoader alone = new URLClassLoader(new URL[] {jar.copy().toUri().toURL()}, BundleFlags.class.getClassLoader())) {
-            starter.check(() -> declared.check(next, bundle.isPresent() ? bundle.get()::loadClass : alone::loadClass));
+            starter.check(() -> declared.checkChange(next, bundle.isPresent() ? bundle.get()::loadClass : alone::loadClass));
         } catch (BundleException | IOException failure) {
             throw BadFlagException.refused(OneLine.of(String.valueOf(failure.getMessage())));
         }

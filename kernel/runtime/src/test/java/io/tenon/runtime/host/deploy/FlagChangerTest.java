@@ -92,6 +92,14 @@ class FlagChangerTest extends BundleUpdaterFixture {
                 throw BadFlagException.refused("--mail-server needs --mail-login");
             }
         }
+
+        @Override
+        public void checkChange(NodeConfig config) {
+            check(config);
+            if (config.text("mail-server").equals("down")) {
+                throw BadFlagException.refused("--mail-server does not answer");
+            }
+        }
     }
 
     private NodeFlags flagsOfAStart() throws IOException {
@@ -234,6 +242,7 @@ class FlagChangerTest extends BundleUpdaterFixture {
     void invalidValuesChangeNothing() throws IOException {
         add("org.a", "1.0.0", "read-at-start = mail-port\n" + MAIL + "[mail-port]\nhelp = x");
         assertEquals("--mail-server is no host", refusal(Map.of("mail-server", "refused")));
+        assertEquals("--mail-server does not answer", refusal(Map.of("mail-server", "down")));
         assertEquals("--mail-port is read only at start", refusal(Map.of("mail-port", "1")));
         assertEquals("--election-timeout is read only at start", refusal(Map.of("mail-server", "b", "election-timeout", "2000")));
         assertEquals("there is no flag nonsense", refusal(Map.of("nonsense", "1")));
