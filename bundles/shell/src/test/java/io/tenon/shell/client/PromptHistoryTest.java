@@ -20,7 +20,7 @@ class PromptHistoryTest {
     private Path encryptAfterACommand(Path home) throws IOException {
         PromptHistory history = new PromptHistory(home, ShellArguments.NodeSelector.Socket.in(data.toString()).path());
         Path file = history.file().orElseThrow();
-        KeyRecord.PLAIN.changedTo(new KeyRecord.Key("1a2b3c4d", "/key")).write(Files.createDirectories(data.resolve("member/tenon")));
+        KeyRecord.PLAIN.changedTo(new KeyRecord.RecordedKey("1a2b3c4d", "/key")).write(Files.createDirectories(data.resolve("member/tenon")));
         assertEquals(Optional.empty(), history.file());
         return file;
     }

@@ -21,18 +21,18 @@ import java.util.stream.Stream;
  * @param former      without the current key, and without repetitions
  * @param isTemporary the current key was set while the member ran, and the next start may be given a former one
  */
-public record KeyRecord(Key current, List<Key> former, boolean isTemporary) {
+public record KeyRecord(RecordedKey current, List<RecordedKey> former, boolean isTemporary) {
     /** The name of the file. */
     public static final String FILE = "KEYS";
     /** A directory without the file. */
-    public static final KeyRecord PLAIN = new KeyRecord(Key.NONE, List.of());
+    public static final KeyRecord PLAIN = new KeyRecord(RecordedKey.NONE, List.of());
     private static final String FIRST_LINE = "tenon keys 1";
     private static final String TEMPORARY = "temporary";
 
     /** @param source the file, or {@code SCHEME:NAME}, from which the key was last read */
-    public record Key(String id, String source) {
+    public record RecordedKey(String id, String source) {
         /** Stands for plain data. */
-        public static final Key NONE = new Key("none", "");
+        public static final RecordedKey NONE = new RecordedKey("none", "");
 
         /** For a message, such as "the key 1a2b3c4d (/etc/key)". */
         public String describe() {
@@ -51,17 +51,17 @@ public record KeyRecord(Key current, List<Key> former, boolean isTemporary) {
     }
 
     /** A record whose current key is that of the next start. */
-    public KeyRecord(Key current, List<Key> former) {
+    public KeyRecord(RecordedKey current, List<RecordedKey> former) {
         this(current, former, false);
     }
 
     /** The current key, and then the former ones. */
-    public Stream<Key> all() {
+    public Stream<RecordedKey> all() {
         return Stream.concat(Stream.of(current), former.stream());
     }
 
     /** The record of a member that writes with this key from now on. */
-    public KeyRecord changedTo(Key next) {
+    public KeyRecord changedTo(RecordedKey next) {
         return new KeyRecord(next, all().filter(key -> !key.id.equals(next.id)).toList());
     }
 
@@ -71,7 +71,7 @@ public record KeyRecord(Key current, List<Key> former, boolean isTemporary) {
     }
 
     /** True if this key, or the lack of one, entitles a start to the directory. A lost flag must not decrypt it, and a wrong key must not replace its key. */
-    public boolean admits(Key given) {
+    public boolean admits(RecordedKey given) {
         return all().anyMatch(key -> key.id.equals(given.id)) && (given.isKey() || !current.isKey() || isTemporary);
     }
 
@@ -90,10 +90,10 @@ public record KeyRecord(Key current, List<Key> former, boolean isTemporary) {
         if (lines.size() < 2 || !lines.getFirst().equals(FIRST_LINE) || !lines.get(1).contains("=")) {
             throw new IOException(file + " has a format that needs a later version of Tenon");
         }
-        List<Key> keys = new ArrayList<>();
+        List<RecordedKey> keys = new ArrayList<>();
         for (String line : lines.stream().filter(one -> one.contains("=")).toList()) {
             String[] fields = line.split("=", 2);
-            keys.add(new Key(fields[0], URLDecoder.decode(fields[1], StandardCharsets.UTF_8)));
+            keys.add(new RecordedKey(fields[0], URLDecoder.decode(fields[1], StandardCharsets.UTF_8)));
         }
         return new KeyRecord(keys.getFirst(), keys.subList(1, keys.size()), lines.contains(TEMPORARY));
     }
@@ -112,6 +112,6 @@ public record KeyRecord(Key current, List<Key> former, boolean isTemporary) {
 
     /** The keys for a message, such as "the key 1a2b3c4d (last read from /etc/key)"; empty for a plain directory. */
     public Optional<String> describe() {
-        return all().filter(Key::isKey).map(key -> "the key " + key.id + " (last read from " + key.source + ")").reduce((one, other) -> one + " and " + other);
+        return all().filter(RecordedKey::isKey).map(key -> "the key " + key.id + " (last read from " + key.source + ")").reduce((one, other) -> one + " and " + other);
     }
 }

@@ -113,7 +113,10 @@ public final class Node {
 
     /** Whether the data directory has a log, a store or a database of etcd. Blocks on the disk. */
     public DirectoryKeys.Contents contents(LogStore store) throws IOException {
-        return isNew(store) && environment.engines().manifest().isEmpty() && !needsDatabaseForm() ? DirectoryKeys.Contents.NONE : DirectoryKeys.Contents.SOME;
+        if (needsDatabaseForm()) {
+            return DirectoryKeys.Contents.DATABASE_OF_ETCD;
+        }
+        return isNew(store) && environment.engines().manifest().isEmpty() ? DirectoryKeys.Contents.NONE : DirectoryKeys.Contents.LOG_OR_STORE;
     }
 
     private LogLocation logLocation() {

@@ -74,6 +74,11 @@ final class KeyServices {
         return lack;
     }
 
+    /** As {@link DirectoryKeys#onStartFailed}. */
+    void onStartFailed(Throwable failure) throws IOException {
+        keys.onStartFailed(failure);
+    }
+
     /** A bundle that got the keyring earlier would write plain data. */
     private void offerIfLoaded() {
         if (!isOffered && keys.isLoaded()) {

@@ -297,11 +297,13 @@ final class Lifecycle implements ProviderTracker.Listener {
             if (shutdown.outgrown(failure)) {
                 return;
             }
+            keys.onStartFailed(failure);
             supervisor.ifPresent(listener -> listener.onBootFailure(failure));
             throw failure;
         }
         state = running;
         running.seats().settle();
+        keys.change().started(running.parts());
         supervisor.ifPresent(NodeHealth.StartListener::onBoot);
         readiness.await(running.parts(), () -> ready(running.parts()));
         thread.executeIn(PEER_URLS_TIMEOUT_NANOS, () -> checkPeerUrls(running.parts()));
@@ -351,7 +353,6 @@ final class Lifecycle implements ProviderTracker.Listener {
         checkPeerUrls(now);
         shutdown.serving();
         isReady = true;
-        keys.change().started(now);
         // For the launcher, which does not share the kernel's classes.
         Supplier<Optional<String>> restartRefusal = () -> startChecks.restartRefusal().or(authRequirement::restartRefusal);
         bundles.registerService(Supplier.class, restartRefusal, new Hashtable<>(Map.of("tenon.restart.refusal", true)));

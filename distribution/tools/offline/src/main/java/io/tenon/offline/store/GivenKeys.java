@@ -36,7 +36,7 @@ public final class GivenKeys {
 
     private enum NewMembers { PROTECTED, PLAIN }
 
-    /** @param source as {@link KeyRecord.Key#source} */
+    /** @param source as {@link KeyRecord.RecordedKey#source} */
     private record Named(DataKey key, String source) {
     }
 
@@ -120,7 +120,7 @@ public final class GivenKeys {
             throw refusal("the cluster's choices encrypt its members, but " + unreadable.getMessage());
         }
         Named first = keys.given.getFirst();
-        return new MemberKeys(new KeyRecord(new KeyRecord.Key(first.key.id(), first.source), List.of()), List.of(first.key), keys.temporaryFiles);
+        return new MemberKeys(new KeyRecord(new KeyRecord.RecordedKey(first.key.id(), first.source), List.of()), List.of(first.key), keys.temporaryFiles);
     }
 
     /** Refuses a plain member from an encrypted snapshot, unless the operator has asked for one. Only an encrypted member saves such snapshots. */
@@ -171,7 +171,7 @@ public final class GivenKeys {
             throw refusal(folder.member() + " is encrypted with " + recorded.describe().orElseThrow() + (keys.isEmpty() ? "" : ", and not with the given key "
                     + keys.stream().map(DataKey::id).collect(Collectors.joining(" or "))));
         }
-        for (KeyRecord.Key other : recorded.all().filter(KeyRecord.Key::isKey).toList()) {
+        for (KeyRecord.RecordedKey other : recorded.all().filter(KeyRecord.RecordedKey::isKey).toList()) {
             if (keys.stream().noneMatch(key -> key.id().equals(other.id()))) {
                 keys.add(atRecordedPlace(folder, other));
             }
@@ -179,7 +179,7 @@ public final class GivenKeys {
         return keys;
     }
 
-    private static DataKey atRecordedPlace(MemberFolder folder, KeyRecord.Key needed) throws CommandException {
+    private static DataKey atRecordedPlace(MemberFolder folder, KeyRecord.RecordedKey needed) throws CommandException {
         String need = folder.member() + " is in a change of its key, and also needs the key " + needed.id() + ", but ";
         DataKey key;
         try {

@@ -20,13 +20,13 @@ public record MemberKeys(KeyRecord recorded, List<DataKey> all, Optional<SealedF
 
     /** The keys of a temporary member, which is protected as this temporary file is. */
     public static MemberKeys like(Path file) {
-        return SealedFileSystem.of(file).map(files -> new MemberKeys(new KeyRecord(new KeyRecord.Key(files.key().id(), ""), List.of()), List.of(files.key()),
+        return SealedFileSystem.of(file).map(files -> new MemberKeys(new KeyRecord(new KeyRecord.RecordedKey(files.key().id(), ""), List.of()), List.of(files.key()),
                 Optional.of(files))).orElse(PLAIN);
     }
 
     /** True if some files of the directory need a key. */
     public boolean isEncrypted() {
-        return recorded.all().anyMatch(KeyRecord.Key::isKey);
+        return recorded.all().anyMatch(KeyRecord.RecordedKey::isKey);
     }
 
     public Keyring keyring() {
@@ -43,7 +43,7 @@ public record MemberKeys(KeyRecord recorded, List<DataKey> all, Optional<SealedF
 
     /** For the report on a new directory; empty if it is plain. */
     public Optional<String> describeNew() {
-        return Optional.of(recorded.current()).filter(KeyRecord.Key::isKey)
+        return Optional.of(recorded.current()).filter(KeyRecord.RecordedKey::isKey)
                 .map(key -> Engines.printable("with the key " + key.id() + ", so the member needs --" + GivenKeys.FLAG + " " + key.source()));
     }
 }

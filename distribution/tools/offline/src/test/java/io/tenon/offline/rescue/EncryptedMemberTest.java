@@ -107,8 +107,8 @@ class EncryptedMemberTest {
         return Keyring.of(new GcmEncryption().dataKey(MasterKey.read(key)));
     }
 
-    private static KeyRecord.Key recorded(Path key) throws IOException {
-        return new KeyRecord.Key(MasterKey.read(key).id(), key.toString());
+    private static KeyRecord.RecordedKey recorded(Path key) throws IOException {
+        return new KeyRecord.RecordedKey(MasterKey.read(key).id(), key.toString());
     }
 
     private static Object[] with(List<?> command, Object... more) {

@@ -3,8 +3,9 @@ package io.tenon.runtime.member.encryption;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.encryption.KeyFlags;
 import io.tenon.api.encryption.KeyRecord;
-import io.tenon.api.encryption.KeyRecord.Key;
+import io.tenon.api.encryption.KeyRecord.RecordedKey;
 import io.tenon.api.encryption.Keyring;
+import io.tenon.api.encryption.MissingKeyException;
 import io.tenon.api.status.Lack;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.folder.DataDirectory;
@@ -13,6 +14,7 @@ import io.tenon.spi.encryption.DataKey;
 import io.tenon.spi.encryption.Encryption;
 import io.tenon.spi.encryption.KeyProvider;
 import io.tenon.spi.encryption.MasterKey;
+import io.tenon.spi.history.HistoryKeeper;
 import io.tenon.spi.log.LogStore;
 import io.tenon.spi.storage.StorageEngine;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +45,7 @@ public final class DirectoryKeys {
     private final Map<String, ReplaceableKey> keys = new ConcurrentHashMap<>();
     private volatile State state = new State(KeyRecord.PLAIN, 0);
     private volatile boolean isLoaded;
+    private boolean isRecordNew;
 
     /** @param changes counts the changes of the current key, so that a rewrite knows whether it is still valid */
     record State(KeyRecord record, long changes) {
@@ -80,12 +84,17 @@ public final class DirectoryKeys {
         String source = KeyFlags.source(config);
         KeyRecord recorded = contents == Contents.NONE ? KeyRecord.PLAIN : KeyRecord.read(folder);
         if (!source.isEmpty() && engine.keepsEtcdDatabase()) {
-            throw new StartRefusedException(EncryptedStore.refusal(engine) + "; start without the key and run 'storage swap mvstore', or give a new member "
-                    + "another --tenon-storage-engine");
+            throw new StartRefusedException(EncryptedStore.refusal(engine) + "; give a new member another --tenon-storage-engine, or start without the key"
+                    + KeyFlags.declared().flatMap(KeyFlags::formerFlag).filter(_ -> !recorded.equals(KeyRecord.PLAIN)).map(", which you give in --"::concat).orElse("")
+                    + ", and run 'storage swap mvstore'");
         }
         try {
-            Key wanted = read(source);
+            RecordedKey wanted = read(source);
             KeyRecord next = contents == Contents.NONE ? new KeyRecord(wanted, List.of()) : withFormerKeys(recorded, wanted).changedTo(wanted);
+            if (contents == Contents.DATABASE_OF_ETCD || contents == Contents.NONE && hasEarlierData(wanted)) {
+                next = next.changedTo(RecordedKey.NONE).changedTo(wanted);
+            }
+            isRecordNew = recorded.equals(KeyRecord.PLAIN);
             use(next);
         } catch (MissingProviderException missing) {
             return Optional.of(new Lack(missing.provider, "the start", missing.getMessage()));
@@ -96,22 +105,37 @@ public final class DirectoryKeys {
         return Optional.empty();
     }
 
-    /** Whether a data directory has a log, a store or a database of etcd. */
-    public enum Contents { NONE, SOME }
+    /** The data of a directory. A database of etcd is plain, whatever the record says. */
+    public enum Contents { NONE, LOG_OR_STORE, DATABASE_OF_ETCD }
+
+    private boolean hasEarlierData(RecordedKey current) throws IOException {
+        return Files.exists(config.dataDirectory().resolve(HistoryKeeper.FOLDER)) || !FileRewrite.copies(DataDirectory.of(config), current).isEmpty();
+    }
+
+    /** A start that had no record has guessed it. If the files need another key, that guess must not keep the next start from giving it. */
+    public synchronized void onStartFailed(Throwable failure) throws IOException {
+        if (isRecordNew && Stream.iterate(failure, Objects::nonNull, Throwable::getCause).anyMatch(MissingKeyException.class::isInstance)) {
+            KeyRecord.PLAIN.write(folder);
+        }
+    }
 
     /** Reads the other keys of a record, and returns it with their present sources. */
-    private KeyRecord withFormerKeys(KeyRecord recorded, Key wanted) throws IOException {
+    private KeyRecord withFormerKeys(KeyRecord recorded, RecordedKey wanted) throws IOException {
         String formerSource = KeyFlags.formerSource(config);
         boolean needsFormer = recorded.all().anyMatch(key -> key.isKey() && !keys.containsKey(key.id()));
+        if (recorded.equals(KeyRecord.PLAIN)) {
+            // The record may have been lost during a rotation.
+            return formerSource.isEmpty() || !wanted.isKey() ? recorded : recorded.changedTo(read(formerSource));
+        }
         // The flag may stay when its file is gone.
-        Optional<Key> former = formerSource.isEmpty() || !needsFormer ? Optional.empty() : Optional.of(read(formerSource));
-        if (!recorded.equals(KeyRecord.PLAIN) && !recorded.admits(wanted) && former.filter(recorded::admits).isEmpty()) {
+        Optional<RecordedKey> former = formerSource.isEmpty() || !needsFormer ? Optional.empty() : Optional.of(read(formerSource));
+        if (!recorded.admits(wanted) && former.filter(recorded::admits).isEmpty()) {
             throw new IOException("the start was given " + wanted.describe() + former.map(key -> " and " + key.describe()).orElse("") + KeyFlags.declared()
                     .map(flags -> ". Give the directory's key in --" + flags.flag() + flags.formerFlag().map(flag -> ", or in --" + flag
                             + " to change it or to turn encryption off").orElse("")).orElse(""));
         }
-        List<Key> found = new ArrayList<>();
-        for (Key key : recorded.all().toList()) {
+        List<RecordedKey> found = new ArrayList<>();
+        for (RecordedKey key : recorded.all().toList()) {
             if (key.isKey() && !keys.containsKey(key.id()) && !read(key.source()).id().equals(key.id())) {
                 throw new IOException(key.source() + " no longer has the key " + key.id() + ", which a change of the key still needs");
             }
@@ -123,21 +147,29 @@ public final class DirectoryKeys {
     /**
      * Makes the key of the flag the current one, if it is another one. Without a provider of the cipher, this happens when one arrives.
      *
-     * @param engine of the store
+     * @param engines of the store, and of that to which a trial can return
      * @throws IOException the key cannot be used; nothing has changed
      */
-    public void follow(Optional<StorageEngine> engine) throws IOException {
+    public void follow(List<StorageEngine> engines) throws IOException {
         String source = KeyFlags.source(config);
         if (!isPending() || !source.isEmpty() && providers.first(Encryption.class).isEmpty()) {
             return;
         }
-        if (!source.isEmpty() && engine.filter(StorageEngine::keepsEtcdDatabase).isPresent()) {
-            throw new IOException(EncryptedStore.refusal(engine.get()) + "; run 'storage swap mvstore' first");
+        Optional<StorageEngine> unfit = engines.stream().filter(engine -> !source.isEmpty() && engine.keepsEtcdDatabase()).findFirst();
+        if (unfit.isPresent()) {
+            throw new IOException(EncryptedStore.refusal(unfit.get()) + "; run 'storage " + (engines.size() > 1 ? "accept" : "swap mvstore") + "' first");
         }
         synchronized (this) {
-            // The way back from a failed change must not depend on the former key's source.
-            Optional<Key> known = state.record.all().filter(key -> key.source().equals(source)).findFirst();
-            use(state.record.changedTo(known.isPresent() ? known.get() : read(source)).temporarily());
+            use(state.record.changedTo(readOrRecall(source)).temporarily());
+        }
+    }
+
+    /** The way back from a failed change must not depend on the former key's source. But a source that has a new key now means that one. */
+    private RecordedKey readOrRecall(String source) throws IOException {
+        try {
+            return read(source);
+        } catch (IOException unavailable) {
+            return state.record.all().filter(key -> key.source().equals(source)).findFirst().orElseThrow(() -> unavailable);
         }
     }
 
@@ -184,19 +216,19 @@ public final class DirectoryKeys {
             DataDirectory.of(config).create();
             next.write(folder);
         }
-        keyring.set(Optional.ofNullable(keys.get(next.current().id())), next.former().stream().filter(Key::isKey).<DataKey>map(key -> keys.get(key.id())).toList());
-        keys.keySet().retainAll(next.all().map(Key::id).toList());
+        keyring.set(Optional.ofNullable(keys.get(next.current().id())), next.former().stream().filter(RecordedKey::isKey).<DataKey>map(key -> keys.get(key.id())).toList());
+        keys.keySet().retainAll(next.all().map(RecordedKey::id).toList());
         if (!next.all().toList().equals(state.record.all().toList())) {
             LOG.info("keys of the data directory key={} source=\"{}\" former={}", next.current().id(), next.current().source(),
-                    next.former().stream().map(Key::id).toList());
+                    next.former().stream().map(RecordedKey::id).toList());
         }
         state = new State(next, state.changes + (next.current().id().equals(state.record.current().id()) ? 0 : 1));
     }
 
     /** Adds the key of a source to {@link #keys}. */
-    private Key read(String source) throws IOException {
+    private RecordedKey read(String source) throws IOException {
         if (source.isEmpty()) {
-            return Key.NONE;
+            return RecordedKey.NONE;
         }
         String bundle = KeyFlags.declared().map(flags -> "the bundle " + flags.bundle()).orElse("a bundle for encryption");
         Encryption cipher = providers.first(Encryption.class)
@@ -207,7 +239,7 @@ public final class DirectoryKeys {
         }
         ReplaceableKey key = new ReplaceableKey(master(source), cipher);
         keys.putIfAbsent(key.id(), key);
-        return new Key(key.id(), source);
+        return new RecordedKey(key.id(), source);
     }
 
     /** @throws IOException this version of the log would write plain entries */
@@ -235,7 +267,7 @@ public final class DirectoryKeys {
     }
 
     /** The reason why the next start could not read this key from its file. */
-    Optional<String> fileProblem(Key key) {
+    Optional<String> fileProblem(RecordedKey key) {
         try {
             MasterKey found = MasterKey.read(Path.of(key.source()));
             return Optional.ofNullable(keys.get(key.id())).filter(loaded -> !loaded.isOf(found)).map(_ -> key.source() + " has another key now");

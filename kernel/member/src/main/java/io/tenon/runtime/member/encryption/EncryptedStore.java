@@ -88,6 +88,13 @@ public final class EncryptedStore implements EngineSession {
         }
     }
 
+    /** @throws EngineException there is a current key, with which this engine must not serve */
+    public static void requireFit(StorageEngine engine, Keyring keys) throws EngineException {
+        if (keys.current().isPresent() && engine.keepsEtcdDatabase()) {
+            throw new EngineException(refusal(engine) + "; turn encryption off first");
+        }
+    }
+
     private static boolean isEmpty(EngineView view) {
         return view.applied().index() == 0 && RowCursor.BUCKETS.stream().mapToLong(view::count).sum()
                 == EncryptedRows.POSITION.stream().filter(key -> view.get(Bucket.META, key).isPresent()).count();

@@ -103,7 +103,7 @@ final class EncryptedView implements EngineView {
         List<byte[]> names = new ArrayList<>();
         stored.scanVerified(bucket, opening(bucket, (name, _) -> names.add(name)));
         names.sort(Arrays::compareUnsigned);
-        return names;
+        return List.copyOf(names);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.tenon.runtime.member.encryption;
 
 import io.tenon.api.encryption.EncryptableFile;
+import io.tenon.api.encryption.KeyRecord;
 import io.tenon.api.history.ChangeAuthors;
 import io.tenon.api.swap.SwapPhase;
 import io.tenon.api.swap.SwapProgress;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -32,6 +34,7 @@ import java.util.stream.Stream;
  */
 final class FileRewrite {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final String TRIAL = "waiting for 'storage accept' or 'storage revert', because an engine is on trial";
 
     private final NodeParts node;
     private final Host host;
@@ -73,7 +76,7 @@ final class FileRewrite {
         EngineGenerations generations = node.generations();
         while (true) {
             if (generations.previous().isPresent()) {
-                pause("waiting for 'storage accept' or 'storage revert', because an engine is on trial");
+                pause(TRIAL);
             } else if (generations.directory().folders().size() > 1 || !node.storage().attached()) {
                 pause("waiting for a swap, a snapshot from the leader, or the engine's bundle; other stores in " + host.data.engines() + " have to be removed");
             } else if (generations.hasCurrentKey()) {
@@ -124,7 +127,7 @@ final class FileRewrite {
         long cutNanos = node.host().nowNanos() + host.followerLag.toNanos();
         node.snapshots().want(index);
         while (node.snapshots().newestIndex() < index) {
-            pause("rewriting the log, which waits for a snapshot at entry " + index);
+            pause(node.generations().previous().isPresent() ? TRIAL : "rewriting the log, which waits for a snapshot at entry " + index);
             if (node.log().lastIndex() < index) {
                 // A new leader has dropped that entry.
                 index = node.log().beginSegment();
@@ -137,21 +140,28 @@ final class FileRewrite {
             pause("rewriting the log, whose older entries other members may still need");
         }
         long cut = index;
-        node.consensus().get().ifPresent(consensus -> consensus.compact(cut));
         node.log().removeBefore(cut);
+        node.consensus().get().ifPresent(consensus -> consensus.compact(cut));
     }
 
-    /** The copies of earlier data that were set aside for the operator, and that no pass rewrites or removes. */
-    static List<Path> copies(DataDirectory data) throws IOException {
+    /** The copies of earlier data that no pass rewrites or removes, unless they have this key. A plain directory promises nothing about its copies. */
+    static List<Path> copies(DataDirectory data, KeyRecord.RecordedKey current) throws IOException {
         List<Path> found = new ArrayList<>();
-        for (Path folder : List.of(data.root(), data.engines().getParent(), data.engines(), data.snap())) {
-            try (var entries = Files.newDirectoryStream(folder, "{member.*,tenon.*," + HistoryKeeper.DISPLACED_PREFIX + "*,*.imported}")) {
-                entries.forEach(found::add);
+        Map<Path, String> patterns = Map.of(data.root(), "member.*", data.engines().getParent(), "tenon.*", data.engines(), HistoryKeeper.DISPLACED_PREFIX + "*",
+                data.snap(), "{*.imported,[0-9a-f]*.snap.db,db.tmp*}");
+        for (Path folder : patterns.keySet().stream().filter(one -> current.isKey() && Files.isDirectory(one)).toList()) {
+            try (var entries = Files.newDirectoryStream(folder, patterns.get(folder))) {
+                for (Path entry : entries) {
+                    if (folder.equals(data.snap()) || Files.isDirectory(entry)
+                            && !KeyRecord.read(entry.resolve("tenon")).all().allMatch(key -> key.id().equals(current.id()))) {
+                        found.add(entry);
+                    }
+                }
             }
         }
         // An encrypted member writes its audit log elsewhere. The earlier records may be evidence, and their bundle may be off.
         Path audit = data.root().resolve(ChangeAuthors.FOLDER);
-        if (Files.isDirectory(audit, LinkOption.NOFOLLOW_LINKS)) {
+        if (current.isKey() && Files.isDirectory(audit, LinkOption.NOFOLLOW_LINKS)) {
             found.add(audit);
         }
         // The bundle backup encrypts its own scheduled snapshots, but only while it runs and has a key. etcd may have left received databases.

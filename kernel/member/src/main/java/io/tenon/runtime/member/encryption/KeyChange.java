@@ -5,7 +5,7 @@ import io.tenon.api.config.NodeConfig;
 import io.tenon.api.encryption.EncryptionStatus;
 import io.tenon.api.encryption.KeyFlags;
 import io.tenon.api.encryption.KeyRecord;
-import io.tenon.api.encryption.KeyRecord.Key;
+import io.tenon.api.encryption.KeyRecord.RecordedKey;
 import io.tenon.api.status.Problem;
 import io.tenon.api.status.ProblemSource;
 import io.tenon.runtime.member.NodeParts;
@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +48,7 @@ public final class KeyChange implements EncryptionStatus.Source, ProblemSource {
     /** By subject. */
     private final Map<String, String> problems = new ConcurrentSkipListMap<>();
     /** The time at which each key's file had changed when it last had that key. */
-    private final Map<Key, FileTime> checkedFiles = new HashMap<>();
+    private final Map<RecordedKey, FileTime> checkedFiles = new HashMap<>();
     private volatile String nextSource;
     private volatile Optional<NodeParts> node = Optional.empty();
     private volatile String progress = "waiting for the member to start";
@@ -70,21 +71,25 @@ public final class KeyChange implements EncryptionStatus.Source, ProblemSource {
     }
 
     /**
-     * Puts the key of the flag in force. Blocks while it is read.
+     * Puts the key of the flag in force, or leaves that to the start of the member. Blocks while the key is read.
      *
      * @throws BadFlagException it cannot be used; nothing has changed
      */
     public void followFlags() {
         try {
-            keys.follow(engine());
+            for (NodeParts parts : node.filter(_ -> keys.isPending()).stream().toList()) {
+                keys.follow(engines(parts));
+            }
         } catch (IOException unusable) {
             throw BadFlagException.refused(unusable.getMessage());
         }
         wake();
     }
 
-    private Optional<StorageEngine> engine() {
-        return node.flatMap(parts -> host.providers().all(StorageEngine.class).stream().filter(one -> one.id().equals(parts.generations().engineId())).findFirst());
+    private List<StorageEngine> engines(NodeParts parts) throws IOException {
+        Optional<String> previous = parts.generations().previous().map(kept -> kept.store().engine());
+        return Stream.concat(Stream.of(parts.generations().present()),
+                host.providers().all(StorageEngine.class).stream().filter(engine -> previous.equals(Optional.of(engine.id())))).toList();
     }
 
     /** Takes the flags that the next start will have, after they were saved. Blocks on the disk. */
@@ -117,7 +122,8 @@ public final class KeyChange implements EncryptionStatus.Source, ProblemSource {
         try {
             for (Optional<NodeParts> parts = node; parts.isPresent(); parts = node) {
                 step(parts.get());
-                long delaySeconds = failures == 0 ? CHECK_INTERVAL.toSeconds() : (long) Math.min(Math.pow(2, failures - 1), MAX_RETRY_DELAY.toSeconds());
+                long delaySeconds = failures == 0 ? CHECK_INTERVAL.toSeconds()
+                        : Math.min(1L << Math.min(failures - 1, Integer.SIZE), MAX_RETRY_DELAY.toSeconds());
                 if (wakeUps.tryAcquire(delaySeconds, TimeUnit.SECONDS)) {
                     LOG.debug("the keys or the flags have changed");
                 }
@@ -130,7 +136,9 @@ public final class KeyChange implements EncryptionStatus.Source, ProblemSource {
     private void step(NodeParts parts) throws InterruptedException {
         try {
             checkFiles();
-            keys.follow(engine());
+            if (keys.isPending()) {
+                keys.follow(engines(parts));
+            }
             if (keys.isPending()) {
                 throw new IOException("no bundle provides the cipher, so the member goes on with " + keys.state().record().current().describe());
             }
@@ -159,8 +167,7 @@ public final class KeyChange implements EncryptionStatus.Source, ProblemSource {
             new FileRewrite(parts, host, activity -> progress = activity, () -> node.isEmpty() || keys.state().changes() != state.changes()).run();
             rewritten = state.changes();
         }
-        // A directory that is plain again promises nothing about its copies.
-        List<Path> copies = state.record().current().isKey() ? FileRewrite.copies(host.data()) : List.of();
+        List<Path> copies = FileRewrite.copies(host.data(), state.record().current());
         if (!copies.isEmpty()) {
             progress = "these copies of earlier data are not rewritten; remove them: " + copies.stream().map(Path::toString).collect(Collectors.joining(", "));
             problems.compute("copies", (_, _) -> keys.state().record().isTemporary() ? null : progress);
@@ -175,14 +182,14 @@ public final class KeyChange implements EncryptionStatus.Source, ProblemSource {
     }
 
     private void checkFiles() {
-        List<Key> inFiles = keys.state().record().all().filter(key -> key.isKey() && KeyFlags.scheme(key.source()).isEmpty()).toList();
+        List<RecordedKey> inFiles = keys.state().record().all().filter(key -> key.isKey() && KeyFlags.scheme(key.source()).isEmpty()).toList();
         checkedFiles.keySet().retainAll(inFiles);
         Optional<String> lost = inFiles.stream().flatMap(key -> check(key).map(reason -> "the next start needs the key " + key.id() + ", but " + reason
                 + ". Put that key back, or change to a new file while the member runs").stream()).findFirst();
         problems.compute("file", (_, _) -> lost.orElse(null));
     }
 
-    private Optional<String> check(Key key) {
+    private Optional<String> check(RecordedKey key) {
         FileTime changed = FileTime.fromMillis(Path.of(key.source()).toFile().lastModified());
         Optional<String> problem = changed.equals(checkedFiles.get(key)) && Files.isReadable(Path.of(key.source())) ? Optional.empty() : keys.fileProblem(key);
         checkedFiles.compute(key, (_, _) -> problem.isEmpty() ? changed : null);

@@ -28,7 +28,7 @@ final class OpenedRowCache {
     /** @param tail the last bytes of the stored row, which are a part of its authentication tag */
     private record Entry(long main, long sub, long tail, byte[] row) {
         long sizeBytes() {
-            return row.length + ENTRY_OVERHEAD_BYTES;
+            return (long) row.length + ENTRY_OVERHEAD_BYTES;
         }
     }
 

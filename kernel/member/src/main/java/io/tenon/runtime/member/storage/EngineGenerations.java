@@ -206,6 +206,7 @@ public final class EngineGenerations {
      * @throws IOException as {@link EngineDirectory#replaceManifest}
      */
     public void revert(StorageEngine with, long snapshotIndex) throws IOException {
+        EncryptedStore.requireFit(with, keys());
         Manifest store = directory.manifest().flatMap(this::existingPrevious).orElseThrow(() -> new IOException("no previous store is kept")).store();
         try (EngineSession session = new StoreFormat(directory, store, with).open(() -> open(with, directory.folder(store))); EngineView view = session.view()) {
             if (view.applied().index() < snapshotIndex) {

@@ -10,6 +10,7 @@ import io.tenon.api.swap.SwapProgress;
 import io.tenon.api.swap.SwapProgress.Amount;
 import io.tenon.api.text.Sizes;
 import io.tenon.runtime.member.NodeParts;
+import io.tenon.runtime.member.encryption.EncryptedStore;
 import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.runtime.member.storage.ManifestUndecidedException;
@@ -284,6 +285,7 @@ final class EngineSwap implements Loop, SessionReplacement {
             target.session().flush();
             target.compare(serving.session());
             requireQuota(serving.session());
+            EncryptedStore.requireFit(target.engine(), node.generations().keys());
             if (cancelled.isPresent()) {
                 inbox.offer(() -> end(SwapPhase.CANCELLED, cancelled.get()));
                 return Optional.empty();

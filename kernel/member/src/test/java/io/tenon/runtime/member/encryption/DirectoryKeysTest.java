@@ -11,6 +11,7 @@ import io.tenon.api.config.Flags;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.encryption.KeyRecord;
 import io.tenon.api.encryption.Keyring;
+import io.tenon.api.encryption.MissingKeyException;
 import io.tenon.api.status.Lack;
 import io.tenon.runtime.member.bootstrap.StartRefusedException;
 import io.tenon.runtime.member.encryption.DirectoryKeys.Contents;
@@ -28,6 +29,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -126,16 +128,16 @@ class DirectoryKeysTest {
 
     private void change(String key) throws IOException {
         flags.put("test-key", source(key));
-        keys.follow(Optional.of(Engine.USUAL));
+        keys.follow(List.of(Engine.USUAL));
     }
 
     private List<String> recorded() throws IOException {
-        return KeyRecord.read(folder.resolve("data/member/tenon")).all().map(KeyRecord.Key::id).toList();
+        return KeyRecord.read(folder.resolve("data/member/tenon")).all().map(KeyRecord.RecordedKey::id).toList();
     }
 
     private void assertRefused(String key, String oldKey, String neededId) throws IOException {
         List<String> before = recorded();
-        String message = assertThrows(StartRefusedException.class, () -> start(Contents.SOME, key, oldKey)).getMessage();
+        String message = assertThrows(StartRefusedException.class, () -> start(Contents.LOG_OR_STORE, key, oldKey)).getMessage();
         assertTrue(message.contains("encrypted with") && message.contains(neededId), message);
         assertEquals(before, recorded());
     }
@@ -143,7 +145,7 @@ class DirectoryKeysTest {
     @Test
     void memberWithoutAKeyNeedsNoProviderAndWritesNothing() throws Exception {
         providers.clear();
-        assertEquals(Optional.empty(), start(Contents.SOME, "", ""));
+        assertEquals(Optional.empty(), start(Contents.LOG_OR_STORE, "", ""));
         assertFalse(Files.exists(folder.resolve("data")));
     }
 
@@ -156,7 +158,7 @@ class DirectoryKeysTest {
 
     @Test
     void lostFlagDoesNotEndAnUnfinishedEncryption() throws Exception {
-        start(Contents.SOME, "a", "");
+        start(Contents.LOG_OR_STORE, "a", "");
         assertEquals(List.of(id("a"), "none"), recorded());
         assertRefused("", "", id("a"));
     }
@@ -164,12 +166,12 @@ class DirectoryKeysTest {
     @Test
     void oldKeyConfirmsAChangeAndMayBeLostAfterIt() throws Exception {
         start(Contents.NONE, "a", "");
-        start(Contents.SOME, "b", "a");
+        start(Contents.LOG_OR_STORE, "b", "a");
         assertEquals(List.of(id("b"), id("a")), recorded());
         keys.dropFormerKeys(keys.state().changes());
         Files.delete(folder.resolve("a"));
-        start(Contents.SOME, "b", "a");
-        start(Contents.SOME, "", "b");
+        start(Contents.LOG_OR_STORE, "b", "a");
+        start(Contents.LOG_OR_STORE, "", "b");
         assertEquals(List.of("none", id("b")), recorded());
         keys.dropFormerKeys(keys.state().changes());
         assertFalse(Files.exists(folder.resolve("data/member/tenon/KEYS")) || keys.keyring().hasKeys());
@@ -182,7 +184,7 @@ class DirectoryKeysTest {
         change(live);
         keys.settle(source(before));
         keys.dropFormerKeys(keys.state().changes());
-        start(Contents.SOME, next, "");
+        start(Contents.LOG_OR_STORE, next, "");
         assertEquals(2, recorded().size());
         assertEquals(next.isEmpty() ? Optional.empty() : Optional.of(id(next)), keys.keyring().current().map(DataKey::id));
         assertEquals(id("a"), keys.keyring().find(id("a")).id());
@@ -190,7 +192,7 @@ class DirectoryKeysTest {
 
     @Test
     void rewriteForAnEarlierChangeDropsNoKey() throws Exception {
-        start(Contents.SOME, "a", "");
+        start(Contents.LOG_OR_STORE, "a", "");
         long rewritten = keys.state().changes();
         change("b");
         change("a");
@@ -205,9 +207,43 @@ class DirectoryKeysTest {
         change("b");
         Files.move(folder.resolve("a"), folder.resolve("m"));
         assertRefused("b", "", id("a"));
-        start(Contents.SOME, "b", "m");
-        start(Contents.SOME, "b", "");
+        start(Contents.LOG_OR_STORE, "b", "m");
+        start(Contents.LOG_OR_STORE, "b", "");
         assertEquals(List.of(id("b"), id("a")), recorded());
+    }
+
+    @Test
+    void reusedFileNameMeansItsNewKeyAndALostFileTheFormerOne() throws Exception {
+        start(Contents.NONE, "a", "");
+        change("b");
+        Files.move(folder.resolve("c"), folder.resolve("a"), StandardCopyOption.REPLACE_EXISTING);
+        change("a");
+        assertEquals(id("c"), recorded().getFirst());
+        Files.delete(folder.resolve("b"));
+        change("b");
+        assertEquals(id("b"), recorded().getFirst());
+    }
+
+    @Test
+    void plainDataBesideAnEncryptedMemberAreRecorded() throws Exception {
+        start(Contents.NONE, "a", "");
+        start(Contents.DATABASE_OF_ETCD, "a", "");
+        assertEquals(List.of(id("a"), "none"), recorded());
+        start(Contents.NONE, "a", "");
+        Files.move(folder.resolve("data/member"), folder.resolve("data/member.removed-1"));
+        Files.createFile(folder.resolve("data/member.log"));
+        start(Contents.NONE, "a", "");
+        assertEquals(List.of(id("a")), recorded());
+        start(Contents.NONE, "b", "");
+        assertEquals(List.of(id("b"), "none"), recorded());
+    }
+
+    @Test
+    void lostRecordIsWrittenAgainOnlyWithKeysThatFit() throws Exception {
+        start(Contents.LOG_OR_STORE, "c", "");
+        keys.onStartFailed(new IOException(new MissingKeyException(id("a"))));
+        start(Contents.LOG_OR_STORE, "b", "a");
+        assertEquals(List.of(id("b"), id("a"), "none"), recorded());
     }
 
     @Test
@@ -216,7 +252,7 @@ class DirectoryKeysTest {
         assertThrows(IOException.class, () -> change("x"));
         assertThrows(IOException.class, () -> change("vault:name"));
         flags.put("test-key", source("b"));
-        assertTrue(assertThrows(IOException.class, () -> keys.follow(Optional.of(Engine.OF_ETCD))).getMessage().contains("etcd's own database"));
+        assertTrue(assertThrows(IOException.class, () -> keys.follow(List.of(Engine.OF_ETCD))).getMessage().contains("etcd's own database"));
         assertEquals(List.of(id("a")), recorded());
     }
 
@@ -249,7 +285,7 @@ class DirectoryKeysTest {
     @Test
     void goldenRecordOfFormat1IsReadAndWritten() throws IOException {
         Path golden = Path.of("src/test/resources/golden/keys-1");
-        var record = new KeyRecord(new KeyRecord.Key("1a2b3c4d", "/etc/tenon/new key"), List.of(new KeyRecord.Key("00c0ffee", "vault:a=b"), KeyRecord.Key.NONE), true);
+        var record = new KeyRecord(new KeyRecord.RecordedKey("1a2b3c4d", "/etc/tenon/new key"), List.of(new KeyRecord.RecordedKey("00c0ffee", "vault:a=b"), KeyRecord.RecordedKey.NONE), true);
         record.write(folder);
         assertEquals(record, KeyRecord.read(golden));
         assertEquals(-1, Files.mismatch(golden.resolve(KeyRecord.FILE), folder.resolve(KeyRecord.FILE)));

@@ -8,11 +8,14 @@ import io.tenon.api.deploy.PlannedBundle;
 import io.tenon.api.deploy.PlannedBundle.Decision;
 import io.tenon.api.deploy.PlannedBundle.JarSource;
 import io.tenon.api.deploy.PlannedBundle.RunState;
+import io.tenon.api.encryption.KeyFlags;
 import io.tenon.api.status.Problem;
 import io.tenon.runtime.plan.BundleJar;
+import io.tenon.runtime.plan.BundleManifest;
 import io.tenon.runtime.plan.Choices;
 import io.tenon.runtime.plan.Plan;
 import io.tenon.runtime.plan.RankedChoice;
+import io.tenon.spi.encryption.KeyProvider;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +42,9 @@ record PlanReport(List<PlannedBundle> bundles, List<DeployedFile> files, List<Pr
         Stream.concat(now.choices().stream(), state.flags.choices().stream()).filter(ranked -> ranked.standing() == ChoiceStatus.Standing.FLAG_CHANGED)
                 .map(RankedChoice::choice).forEach(choice -> conflicts.computeIfPresent((choice.kind() == Choices.Kind.SETTING ? "--" : "") + choice.subject(),
                         (_, text) -> text + "; make the choice again, or remove it with '" + RankedChoice.resetCommand(choice) + "'"));
+        KeyFlags.scheme(KeyFlags.source(state.flags.lasting().config())).filter(_ -> next.bundles().values().stream().noneMatch(PlanReport::mayProvideKeys))
+                .ifPresent(scheme -> conflicts.put("provider of keys", "the next start will wait for the provider of keys for " + scheme
+                        + "; deploy and start its bundle with --keep or by a rollout"));
         executor.blocked().forEach((bundle, reason) -> conflicts.put("change of " + bundle, reason));
         state.inventory.problem().ifPresent(problem -> conflicts.put("deploy", "deploy folder is not used, running bundles stay: " + problem));
         next.errors().forEach(error -> conflicts.merge("next start", "the next start will fail: " + error, (first, _) -> first + "; " + error));
@@ -113,5 +119,10 @@ record PlanReport(List<PlannedBundle> bundles, List<DeployedFile> files, List<Pr
         choices.stream().filter(choice -> choice.scope() != ChoiceStatus.Scope.UNTIL_RESTART && !before.choices.contains(choice))
                 .forEach(choice -> LOG.info("kept choice name={} choice=\"{}\" scope=\"{}\" note=\"{}\"", choice.subject().name(), OneLine.of(choice.command()),
                         choice.scope().text(), OneLine.of(choice.note())));
+    }
+
+    private static boolean mayProvideKeys(Plan.Entry entry) {
+        return entry.state() == RunState.RUNNING && entry.jar().source() != JarSource.INSTALLATION
+                && entry.jar().manifest().needs().contains(BundleManifest.PACKAGE + KeyProvider.class.getPackageName());
     }
 }

@@ -512,7 +512,7 @@ class FlagChangerTest extends BundleUpdaterFixture {
 
     @ParameterizedTest
     @CsvSource({"false, RUNNING", "(not set), STOPPED"})
-    void switchOfTheFormerReleaseOverridesOnlyTheFlagThatItHasReplaced(String replaced, RunState expected) throws IOException {
+    void switchOfTheFormerReleaseOverridesOnlyItsReplacedFlag(String replaced, RunState expected) throws IOException {
         choices.close();
         ChoiceStore.in(temp).write(Choices.NONE.with(new Choice(Choices.Kind.SETTING, "set-off", "true", Map.of(Fact.NAME, "set-off", Fact.BASE, replaced))));
         startService();
