@@ -90,9 +90,12 @@ public interface LogSession extends AutoCloseable {
 
     /**
      * Closes the log like {@link #close}, and returns its state for {@link LogStore#takeOver}. Everything that was accepted is durable then. Empty if the log
-     * has failed or was closed before.
+     * has failed, was closed before, or has no such state.
      */
-    Optional<Handover> handOver();
+    default Optional<Handover> handOver() {
+        close();
+        return Optional.empty();
+    }
 
     /** Writes what was accepted, syncs, closes the files and detaches the loop. Idempotent. */
     @Override

@@ -33,7 +33,10 @@ public interface LogStore {
      * @param snapshot at the last of the first entries
      * @throws LogException also if the restore has left a log that this one must not replace; nothing has changed then
      */
-    LogSession createRestored(LogLocation location, LogBeginning beginning, Snapshot snapshot, LoopHost loops) throws LogException;
+    default LogSession createRestored(LogLocation location, LogBeginning beginning, Snapshot snapshot, LoopHost loops) throws LogException {
+        throw new LogException("the restored database has no log, and the deployed log cannot begin one; restore again with --wal-dir "
+                + location.walDirectory());
+    }
 
     /**
      * Opens the log that is there: picks the newest snapshot that log and files agree on, checks every record after it, repairs a torn
@@ -42,12 +45,14 @@ public interface LogStore {
     LogSession open(LogLocation location, LoopHost loops) throws LogException;
 
     /**
-     * The first half of {@link #open}: reads and checks the log, and changes no file.
+     * The first half of {@link #open}: reads and checks the log, and changes no file. A log without this method is repaired at once.
      *
      * @param loops for the session that {@link InspectedLog#open} makes
      * @throws LogException with a {@link io.tenon.api.encryption.MissingKeyException} as its cause if the log needs a key that the location lacks
      */
-    InspectedLog inspect(LogLocation location, LoopHost loops) throws LogException;
+    default InspectedLog inspect(LogLocation location, LoopHost loops) throws LogException {
+        return InspectedLog.of(open(location, loops));
+    }
 
     /**
      * Opens the log as {@link #open} does, but continues with the state that its last session, perhaps of another version, has
@@ -55,5 +60,7 @@ public interface LogStore {
      *
      * @return empty if the format is unknown, or if the log does not fit the state; nothing has changed then, and {@link #open} decides
      */
-    Optional<LogSession> takeOver(LogLocation location, Handover state, LoopHost loops) throws LogException;
+    default Optional<LogSession> takeOver(LogLocation location, Handover state, LoopHost loops) throws LogException {
+        return Optional.empty();
+    }
 }
