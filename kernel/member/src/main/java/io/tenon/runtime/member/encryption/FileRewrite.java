@@ -146,10 +146,13 @@ final class FileRewrite {
 
     /** The copies of earlier data that no pass rewrites or removes, unless they have this key. A plain directory promises nothing about its copies. */
     static List<Path> copies(DataDirectory data, KeyRecord.RecordedKey current) throws IOException {
+        if (!current.isKey()) {
+            return List.of();
+        }
         List<Path> found = new ArrayList<>();
         Map<Path, String> patterns = Map.of(data.root(), "member.*", data.engines().getParent(), "tenon.*", data.engines(), HistoryKeeper.DISPLACED_PREFIX + "*",
-                data.snap(), "{*.imported,[0-9a-f]*.snap.db,db.tmp*}");
-        for (Path folder : patterns.keySet().stream().filter(one -> current.isKey() && Files.isDirectory(one)).toList()) {
+                data.snap(), "*.imported");
+        for (Path folder : patterns.keySet().stream().filter(Files::isDirectory).toList()) {
             try (var entries = Files.newDirectoryStream(folder, patterns.get(folder))) {
                 for (Path entry : entries) {
                     if (folder.equals(data.snap()) || Files.isDirectory(entry)
@@ -161,7 +164,7 @@ final class FileRewrite {
         }
         // An encrypted member writes its audit log elsewhere. The earlier records may be evidence, and their bundle may be off.
         Path audit = data.root().resolve(ChangeAuthors.FOLDER);
-        if (current.isKey() && Files.isDirectory(audit, LinkOption.NOFOLLOW_LINKS)) {
+        if (Files.isDirectory(audit, LinkOption.NOFOLLOW_LINKS)) {
             found.add(audit);
         }
         // The bundle backup encrypts its own scheduled snapshots, but only while it runs and has a key. etcd may have left received databases.

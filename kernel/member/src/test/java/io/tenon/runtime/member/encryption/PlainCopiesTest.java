@@ -17,8 +17,8 @@ class PlainCopiesTest {
     void earlierAuditLogCountsAsAPlainCopy(@TempDir Path root) throws IOException {
         var data = new DataDirectory(root, root.resolve("member/wal"), Files.createDirectories(root.resolve("member/snap")),
                 Files.createDirectories(root.resolve("member/tenon")));
-        assertEquals(List.of(), FileRewrite.copies(data, new KeyRecord.Key("1a2b3c4d", "key")));
+        assertEquals(List.of(), FileRewrite.copies(data, new KeyRecord.RecordedKey("1a2b3c4d", "key")));
         Path audit = Files.createDirectory(root.resolve("member/tenon/audit"));
-        assertEquals(List.of(audit), FileRewrite.copies(data, new KeyRecord.Key("1a2b3c4d", "key")));
+        assertEquals(List.of(audit), FileRewrite.copies(data, new KeyRecord.RecordedKey("1a2b3c4d", "key")));
     }
 }
