@@ -25,6 +25,7 @@
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-storage-memory</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-storage-bolt</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.tenon</groupId><artifactId>tenon-storage-rocksdb</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-encryption</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <!-- The client port, and calls to it. -->
     <dependency><groupId>io.tenon</groupId><artifactId>tenon-listener</artifactId><scope>test</scope></dependency>

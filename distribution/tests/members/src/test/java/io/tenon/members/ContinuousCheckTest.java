@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A member reads its whole store again and again. All times are those of the cluster's clock. */
@@ -42,8 +44,9 @@ class ContinuousCheckTest {
     private long wallMillis = 1_000_000;
     private boolean warmingUp;
 
-    static Stream<StorageEngine> engines() {
-        return Stream.of(new MvStoreEngine(), new BoltEngine());
+    static Stream<Arguments> stores() {
+        return Stream.of(Arguments.of(new MvStoreEngine(), MemberKey.NONE), Arguments.of(new MvStoreEngine(), MemberKey.FIRST),
+                Arguments.of(new BoltEngine(), MemberKey.NONE));
     }
 
     @AfterEach
@@ -71,9 +74,9 @@ class ContinuousCheckTest {
     }
 
     @ParameterizedTest
-    @MethodSource("engines")
-    void nextPassFindsDamageInAValueWithoutReaders(StorageEngine engine) throws Exception {
-        damaged = new DamagedMember(folder, engine, 0);
+    @MethodSource("stores")
+    void nextPassFindsDamageInAValueWithoutReaders(StorageEngine engine, MemberKey key) throws Exception {
+        damaged = new DamagedMember(key.prepare(folder), engine, 0);
         startCheck(EACH_MINUTE);
         awaitPasses(1);
         damaged.flip();
@@ -161,9 +164,10 @@ class ContinuousCheckTest {
         assertTrue(metric(BYTES) < 3 << 20, metric(BYTES) + " bytes");
     }
 
-    @Test
-    void checkContinuesInTheEngineOfASwap() throws Exception {
-        damaged = new DamagedMember(folder, new MvStoreEngine(), 0);
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "FIRST"})
+    void checkContinuesInTheEngineOfASwap(MemberKey key) throws Exception {
+        damaged = new DamagedMember(key.prepare(folder), new MvStoreEngine(), 0);
         startCheck(EACH_MINUTE);
         awaitPasses(1);
         new SwapRunner(damaged.member().parts).begin(new MemoryEngine(), new SwapPlan("memory", 1L << 40, false));

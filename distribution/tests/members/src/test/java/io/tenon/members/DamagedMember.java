@@ -2,7 +2,11 @@ package io.tenon.members;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.tenon.api.consensus.LogMark;
 import io.tenon.runtime.member.storage.CheckRecord;
+import io.tenon.spi.storage.Bucket;
+import io.tenon.spi.storage.RowKeys;
+import io.tenon.spi.storage.SealedBatch;
 import io.tenon.spi.storage.StorageEngine;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -10,10 +14,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /** A member, in a cluster with one other, whose file a test damages. The member goes on after it has reported a failure. */
 final class DamagedMember implements AutoCloseable {
@@ -23,23 +31,46 @@ final class DamagedMember implements AutoCloseable {
     final ManualCluster cluster;
     private final Path data;
     private final Path file;
-    /** Cannot be compressed, so it is in the file as it is. */
-    private final String value;
+    /** Parts of the row of {@link #KEY}, as the engines got it. It cannot be compressed, so they are in the file. */
+    private final Set<String> marks = new HashSet<>();
     private final List<Integer> places = new ArrayList<>();
 
     /** @param mebibytes of other values, which are before the value of {@link #KEY} in the store */
     DamagedMember(Path folder, StorageEngine engine, int mebibytes) throws Exception {
-        cluster = new ManualCluster(folder, engine, List.of(NAME, "b"));
+        cluster = new ManualCluster(folder, new InterceptedEngine(engine, marking(RowKeys.put(mebibytes + 2, 0))), List.of(NAME, "b"));
         data = folder.resolve(NAME);
         file = data.resolve(engine.keepsEtcdDatabase() ? "member/snap/db" : "member/tenon/1-mvstore/data.mv");
         byte[] random = new byte[9_000];
         new SplittableRandom(1).nextBytes(random);
-        value = Base64.getEncoder().encodeToString(random);
+        String value = Base64.getEncoder().encodeToString(random);
         for (int row = 0; row < mebibytes; row++) {
             put("large" + row, "x".repeat(1 << 20));
         }
         put(KEY, value);
         put("last", "x".repeat(value.length()));
+    }
+
+    private InterceptedEngine.Interceptor marking(byte[] rowKey) {
+        return new InterceptedEngine.Interceptor() {
+            @Override
+            public SealedBatch commit(SealedBatch batch, LogMark applied) {
+                batch.replay(new SealedBatch.Visitor() {
+                    @Override
+                    public void put(Bucket bucket, byte[] key, byte[] row) {
+                        if (bucket == Bucket.KEY && Arrays.equals(key, rowKey)) {
+                            // Two marks, because the end of a block may divide one.
+                            Stream.of(6_000, 6_020).forEach(from -> marks.add(new String(row, from, 20, StandardCharsets.ISO_8859_1)));
+                        }
+                    }
+
+                    @Override
+                    public void delete(Bucket bucket, byte[] key) {
+                        // A removed row may stay in the file.
+                    }
+                });
+                return batch;
+            }
+        };
     }
 
     InProcessMember member() {
@@ -67,8 +98,7 @@ final class DamagedMember implements AutoCloseable {
     void flip() throws IOException {
         if (places.isEmpty()) {
             String content = Files.readString(file, StandardCharsets.ISO_8859_1);
-            // Two marks, because the end of a block may divide one.
-            for (String mark : List.of(value.substring(6_000, 6_020), value.substring(6_020, 6_040))) {
+            for (String mark : marks) {
                 for (int place = content.indexOf(mark); place >= 0; place = content.indexOf(mark, place + 1)) {
                     places.add(place);
                 }

@@ -11,16 +11,13 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.consensus.LogMark;
 import io.tenon.api.encryption.Keyring;
 import io.tenon.api.encryption.MissingKeyException;
-import io.tenon.encryption.GcmEncryption;
 import io.tenon.runtime.member.encryption.EncryptedStore;
 import io.tenon.runtime.member.storage.ImportBatch;
 import io.tenon.runtime.member.storage.RowCursor;
 import io.tenon.spi.encryption.DataKey;
-import io.tenon.spi.encryption.MasterKey;
 import io.tenon.spi.storage.Bucket;
 import io.tenon.spi.storage.EngineCorruptException;
 import io.tenon.spi.storage.EngineException;
-import io.tenon.spi.storage.EngineOptions;
 import io.tenon.spi.storage.EngineSession;
 import io.tenon.spi.storage.EngineView;
 import io.tenon.spi.storage.KeyspaceVisitor;
@@ -31,7 +28,6 @@ import io.tenon.storage.mvstore.MvStoreEngine;
 import io.tenon.testkit.storage.StorageEngineContract;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,34 +43,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The default engine with the real cipher around it keeps the contract of an engine. */
 class EncryptedStoreTest extends StorageEngineContract {
-    private static final DataKey KEY = key(1);
+    private static final DataKey KEY = MemberKey.FIRST.dataKey().orElseThrow();
+    private static final DataKey OTHER_KEY = MemberKey.SECOND.dataKey().orElseThrow();
     private static final byte[] ALL = {};
 
     @TempDir
     Path store;
 
-    private static DataKey key(int number) {
-        return new GcmEncryption().dataKey(MasterKey.of(ByteBuffer.allocate(32).putInt(number).array()));
-    }
-
     @Override
     protected StorageEngine engine() {
-        return new StorageEngine() {
-            @Override
-            public String id() {
-                return "encrypted";
-            }
-
-            @Override
-            public int formatVersion() {
-                return 1;
-            }
-
-            @Override
-            public EngineSession open(Path folder, EngineOptions options) throws EngineException {
-                return EncryptedStore.open(new MvStoreEngine(), folder, options, Keyring.of(KEY));
-            }
-        };
+        return new EncryptedEngine(new MvStoreEngine());
     }
 
     private EngineSession open(Keyring keys) throws EngineException {
@@ -205,11 +183,11 @@ class EncryptedStoreTest extends StorageEngineContract {
     @Test
     void missingKeyIsNamedAndIsNoDamage() throws EngineException {
         plant();
-        for (Keyring keys : List.of(new Keyring(), Keyring.of(key(2)))) {
+        for (Keyring keys : List.of(new Keyring(), Keyring.of(OTHER_KEY))) {
             EngineException refused = assertThrows(EngineException.class, () -> open(keys));
             assertEquals(KEY.id(), assertInstanceOf(MissingKeyException.class, refused.getCause()).keyId());
         }
-        try (EngineSession session = open(Keyring.of(key(2), KEY))) {
+        try (EngineSession session = open(Keyring.of(OTHER_KEY, KEY))) {
             assertEquals(Optional.of(KEY.id()), EncryptedStore.keyId(session));
         }
     }

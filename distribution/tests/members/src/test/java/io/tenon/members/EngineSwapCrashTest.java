@@ -23,9 +23,9 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A member crashes at every point of an engine swap. The next start finds only what the disk had at that moment. */
+/** A member crashes at every point of a swap of its engine or key. The next start finds only what the disk had at that moment. */
 @Tag("full")
 class EngineSwapCrashTest {
     private static final long FAST = 1L << 40;
@@ -34,11 +34,12 @@ class EngineSwapCrashTest {
     @TempDir(factory = MemoryTempDir.class)
     Path folder;
 
-    /** The engine in MANIFEST after each crash, in the order of the places. */
-    private final List<String> served = new ArrayList<>();
+    /** After each crash, in the order of the places: whether the member has the new engine and the new key. */
+    private final List<Boolean> swapped = new ArrayList<>();
+    private MemberKey newKey;
 
-    private Path filled(String from) throws Exception {
-        Path base = folder.resolve("base");
+    private Path filled(String from, MemberKey key) throws Exception {
+        Path base = key.prepare(folder.resolve("base"));
         ManualCluster cluster = new ManualCluster(base, ENGINES.get(from));
         cluster.fill("before", 10);
         cluster.converge();
@@ -51,6 +52,7 @@ class EngineSwapCrashTest {
         ManualCluster cluster = ManualCluster.copyOf(base, folder.resolve("run" + crashAt), ENGINES.get(from));
         cluster.fill("unsaved", 1);
         InProcessMember victim = cluster.leader();
+        newKey.giveTo(victim);
         SwapRunner swaps = new SwapRunner(victim.parts);
         victim.crashPoints.arm(crashAt);
         begin(swaps, InterceptedEngine.crashing(ENGINES.get("mvstore"), victim.crashPoints), cluster, victim);
@@ -67,6 +69,9 @@ class EngineSwapCrashTest {
         cluster.converge();
         assertEquals(List.of(), cluster.member(victim.name).failures);
         assertEquals(1, cluster.member(victim.name).read("unsaved0", true).answer().count());
+        if (crashAt == 0) {
+            newKey.assertHides(victim.data.resolve("member/tenon"), "value of");
+        }
         cluster.stop();
         return passed;
     }
@@ -82,8 +87,8 @@ class EngineSwapCrashTest {
     private void restart(ManualCluster cluster, InProcessMember victim) throws Exception {
         Path data = victim.data.resolveSibling(victim.name + "-crashed");
         String engine = Manifest.read(data.resolve("member").resolve("tenon")).orElseThrow().engine();
-        served.add(engine);
         InProcessMember restarted = cluster.startWith(victim.name, data, ENGINES.get(engine));
+        swapped.add(engine.equals("mvstore") && restarted.parts.generations().hasCurrentKey());
         assertEquals(1, restarted.folders().size(), "only MANIFEST's folder is left of " + restarted.folders());
         Path snapshots = data.resolve("member").resolve("snap");
         assertTrue(Files.exists(snapshots.resolve("db")));
@@ -92,9 +97,10 @@ class EngineSwapCrashTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"memory", "bolt"})
-    void crashAtAnyPointIsSafe(String from) throws Exception {
-        Path base = filled(from);
+    @CsvSource({"memory, NONE, NONE", "bolt, NONE, NONE", "mvstore, NONE, FIRST", "mvstore, FIRST, SECOND", "mvstore, FIRST, NONE"})
+    void crashAtAnyPointIsSafe(String from, MemberKey fromKey, MemberKey toKey) throws Exception {
+        newKey = toKey;
+        Path base = filled(from, fromKey);
         List<String> places = run(base, from, 0);
         assertTrue(new TreeSet<>(places).containsAll(List.of("before making a folder", "after making a folder", "before the engine's commit",
                 "after the engine's flush", "after a step of SWAP", "before MANIFEST", "after MANIFEST", "before removing a folder",
@@ -106,8 +112,8 @@ class EngineSwapCrashTest {
                 throw new AssertionError("place " + at + ", " + places.get(at - 1) + ": " + wrong.getMessage(), wrong);
             }
         }
-        int firstNew = served.indexOf("mvstore");
+        int firstNew = swapped.indexOf(true);
         assertEquals(places.indexOf("after MANIFEST"), firstNew, "MANIFEST's rename decides");
-        assertTrue(served.subList(firstNew, served.size()).stream().allMatch("mvstore"::equals), "and nothing after it");
+        assertFalse(swapped.subList(firstNew, swapped.size()).contains(false), "and nothing after it");
     }
 }

@@ -166,6 +166,7 @@ final class InProcessMember implements DeployedProviders {
         databaseFiles = EtcdDatabaseFiles.in(data.resolve("member").resolve("snap"));
         databaseFiles.form(Optional.of(new EtcdDatabase()));
         disk = new CrashingDirectory(data, crashPoints);
+        MemberKey.load(data.resolve("member/tenon"), disk.keys());
         node = new Node(config, new Node.Environment(host, disk, () -> 1_000, () -> name.hashCode(),
                 new FirstStart(() -> config, () -> Optional.of(calls), book), book, databaseFiles, failures::add, setting.maxUnsavedBytes));
         stateMachines = List.of(cluster, machines.v2store(() -> System.currentTimeMillis() * 1_000_000),
@@ -355,7 +356,7 @@ final class InProcessMember implements DeployedProviders {
         return Interception.of(LogStore.class, new WalStore(), (_, arguments, log) -> {
             LogLocation location = (LogLocation) arguments[0];
             arguments[0] = new LogLocation(location.walDirectory(), location.snapshotDirectory(), SEGMENT_BYTES, location.sync(),
-                    new LogLocation.Retention(2, 1));
+                    new LogLocation.Retention(2, 1), location.keys());
             return log.call();
         });
     }

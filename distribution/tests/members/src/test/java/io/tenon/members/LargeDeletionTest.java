@@ -162,8 +162,10 @@ class LargeDeletionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"mvstore, range", "mvstore, txn", "bolt, lease", "memory, txn", "mvstore, keep", "bolt, keep"})
-    void crashAtAnyWriteLeavesAllOrNothing(String engine, String deletion) throws Exception {
+    @CsvSource({"mvstore, range, NONE", "mvstore, txn, NONE", "bolt, lease, NONE", "memory, txn, NONE", "mvstore, keep, NONE", "bolt, keep, NONE",
+        "mvstore, txn, FIRST"})
+    void crashAtAnyWriteLeavesAllOrNothing(String engine, String deletion, MemberKey key) throws Exception {
+        key.prepare(folder.resolve("base"));
         Path base = filled(engine);
         int expected = expectedHash(base, engine, deletion);
         List<String> places = placesOf(base, engine, deletion, expected);

@@ -32,6 +32,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A member that has found damage does not start again while the damage is there. */
 class RememberedDamageTest {
@@ -63,8 +65,10 @@ class RememberedDamageTest {
         assertStartRefused();
     }
 
-    @Test
-    void damageFoundByAClientRefusesStartsUntilRepaired() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "FIRST"})
+    void damageFoundByAClientRefusesStartsUntilRepaired(MemberKey key) throws Exception {
+        key.prepare(folder);
         damage(LARGE_MIB);
         damaged.restart();
         damaged.cluster.rest(Duration.ofSeconds(1));
@@ -111,8 +115,10 @@ class RememberedDamageTest {
     }
 
     /** Snapshots, backups and hashes read such a view. */
-    @Test
-    void damageIsRememberedEvenIfItsReaderIgnoresIt() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "FIRST"})
+    void damageIsRememberedEvenIfItsReaderIgnoresIt(MemberKey key) throws Exception {
+        key.prepare(folder);
         damage(0);
         InProcessMember member = damaged.member();
         EngineView[] taken = new EngineView[1];
@@ -137,8 +143,10 @@ class RememberedDamageTest {
         assertFalse(Files.exists(damaged.damageFile()));
     }
 
-    @Test
-    void damageFoundByASwapIsRemembered() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "FIRST"})
+    void damageFoundByASwapIsRemembered(MemberKey key) throws Exception {
+        key.prepare(folder);
         damage(0);
         new SwapRunner(damaged.member().parts).begin(new MemoryEngine(), new SwapPlan("memory", 1L << 40, false));
         damaged.cluster.until("the swap has failed", () -> !damaged.member().failures.isEmpty() && damaged.member().folders().size() == 1);
@@ -163,8 +171,10 @@ class RememberedDamageTest {
         assertTrue(Files.exists(damaged.damageFile()));
     }
 
-    @Test
-    void memberStartsIfTheRecordedRowWasCompacted() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "FIRST"})
+    void memberStartsIfTheRecordedRowWasCompacted(MemberKey key) throws Exception {
+        key.prepare(folder);
         damage(0);
         verifyOnDemand();
         // The removal of a row reads its page.

@@ -33,6 +33,7 @@ class SnapshotInstallCrashTest {
     Path folder;
 
     private StorageEngine engine = new MemoryEngine();
+    private MemberKey key = MemberKey.NONE;
     private Compat compat = Compat.V3_5;
     private UnaryOperator<Message> announcement = message -> message;
     /** What each restarted member had applied when it started, in the order of the places. */
@@ -50,7 +51,7 @@ class SnapshotInstallCrashTest {
     }
 
     private Path fallenBehind() throws Exception {
-        Path base = folder.resolve("base");
+        Path base = key.prepare(folder.resolve("base"));
         ManualCluster cluster = new ManualCluster(base, engine, compat);
         cluster.awaitClusterVersion();
         cluster.fallBehind("c");
@@ -75,6 +76,7 @@ class SnapshotInstallCrashTest {
         assertEquals(crashAt > 0, victim.crashPoints.crashed().isPresent());
         cluster.wire = stream -> stream;
         if (crashAt > 0) {
+            key.assertHides(victim.data.resolveSibling("c-crashed"), "value of");
             InProcessMember restarted = cluster.start("c", victim.data.resolveSibling("c-crashed"));
             startedAt.add(restarted.applied());
             assertEquals(1, restarted.folders().size(), "only MANIFEST's folder is left");
@@ -100,6 +102,13 @@ class SnapshotInstallCrashTest {
         compat = Compat.V3_8;
         announcement = SnapshotForm::beforeItsDatabase;
         crashAtAnyPointIsSafe(SnapshotForm.DATABASE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(SnapshotForm.class)
+    void crashAtAnyPointIsSafeAndLeavesNoPlainValue(SnapshotForm form) throws Exception {
+        key = MemberKey.FIRST;
+        crashAtAnyPointIsSafe(form);
     }
 
     @ParameterizedTest

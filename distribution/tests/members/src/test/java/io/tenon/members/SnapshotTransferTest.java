@@ -197,8 +197,10 @@ class SnapshotTransferTest {
         return member.parts.storage().size().savedBytes();
     }
 
-    @Test
-    void damagedDatabaseIsRefusedAndRemoved() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "FIRST"})
+    void damagedDatabaseIsRefusedAndRemoved(MemberKey key) throws Exception {
+        key.prepare(folder);
         start(new MemoryEngine()).form = SnapshotForm.DATABASE;
         InProcessMember behind = cluster.fallBehind("c");
         AtomicInteger broken = new AtomicInteger(3);
@@ -294,8 +296,10 @@ class SnapshotTransferTest {
         assertEquals(Optional.empty(), behind.parts.snapshots().lack());
     }
 
-    @Test
-    void damagedStreamIsRefusedAndRemoved() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "FIRST"})
+    void damagedStreamIsRefusedAndRemoved(MemberKey key) throws Exception {
+        key.prepare(folder);
         start(new MemoryEngine()).fallBehind("c");
         AtomicInteger broken = new AtomicInteger(3);
         cluster.wire = stream -> switch (broken.getAndDecrement()) {

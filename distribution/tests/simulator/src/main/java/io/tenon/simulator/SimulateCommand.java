@@ -41,7 +41,7 @@ final class SimulateCommand implements Callable<Integer> {
     private int threads = 1;
 
     @Option(names = "--engine", paramLabel = "KIND", description = "storage engine: strict keeps exactly the promises of the contract, mvstore "
-            + "is the real one on disks whose power fails (default: strict)")
+            + "is the real one on disks whose power fails, encrypted is strict with changing keys (default: strict)")
     private EngineKind engine = EngineKind.STRICT;
 
     @Option(names = "--managed", description = "members with --tenon-peers found and change the cluster, while disks, addresses and its size change")

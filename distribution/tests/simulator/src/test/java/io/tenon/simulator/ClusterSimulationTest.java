@@ -36,6 +36,13 @@ class ClusterSimulationTest {
         }
     }
 
+    @Test
+    void changingKeysViolateNoInvariant() {
+        for (long seed = 2000; seed < 2010; seed++) {
+            assertEquals(Optional.empty(), new ClusterSimulation(seed, EngineKind.ENCRYPTED, Optional.empty()).run().complaint());
+        }
+    }
+
     /** In these runs one member has each kind of trouble. In the last one, a slow member has caught up between writes. */
     @ParameterizedTest
     @ValueSource(longs = {99, 399, 599, 16_899})

@@ -1,9 +1,12 @@
 package io.tenon.simulator.disk;
 
+import io.tenon.api.encryption.Keyring;
 import io.tenon.runtime.member.storage.EngineDirectory;
 import io.tenon.runtime.member.storage.LogFingerprint;
 import io.tenon.runtime.member.storage.Manifest;
 import io.tenon.simulator.world.RandomStream;
+import io.tenon.spi.encryption.DataKey;
+import io.tenon.testkit.TestKey;
 import io.tenon.wal.CrashDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,24 +21,34 @@ public final class SimulatedMachine {
     private final RandomStream random;
     private final CrashableEngine engine;
     private final Engines engines = new Engines();
+    private final List<DataKey> keys;
+    private final Keyring keyring = new Keyring();
     private CrashDisk disk = new CrashDisk();
 
     public SimulatedMachine(EngineKind kind, RandomStream random) {
         this(switch (kind) {
-            case STRICT -> new SimulatedEngine();
+            case STRICT, ENCRYPTED -> new SimulatedEngine();
             case MVSTORE -> new CrashableMvStore();
-        }, random);
+        }, kind == EngineKind.ENCRYPTED ? List.of(new TestKey(1), new TestKey(2)) : List.of(), random);
     }
 
-    private SimulatedMachine(CrashableEngine engine, RandomStream random) {
+    private SimulatedMachine(CrashableEngine engine, List<DataKey> keys, RandomStream random) {
+        this.keys = keys;
         this.engine = engine;
         this.random = random;
+        changeKey();
+    }
+
+    /** The keys and plain data take turns. No file is rewritten, so the former keys stay. */
+    private void changeKey() {
+        Optional<DataKey> next = keys.stream().skip(keyring.current().map(keys::indexOf).orElse(-1) + 1).findFirst();
+        keyring.set(next, keys.stream().filter(key -> !next.equals(Optional.of(key))).toList());
     }
 
     /** A machine with a snapshot of this one's volume. No process may run here. */
     public SimulatedMachine copy() {
         try {
-            SimulatedMachine copy = new SimulatedMachine(engine.copy(), random.split());
+            SimulatedMachine copy = new SimulatedMachine(engine.copy(), keys, random.split());
             copy.disk = disk.copy(new Random(random.bits()));
             copy.engines.manifest = engines.manifest;
             copy.engines.fingerprint = engines.fingerprint;
@@ -95,12 +108,14 @@ public final class SimulatedMachine {
     public void loseWhatWasNotSynced() {
         disk = disk.afterCrash(new Random(random.bits()));
         sure(() -> engine.crash(random));
+        changeKey();
     }
 
     /** The process died: all that it wrote stays. */
     public void processDied() {
         disk.processDied();
         sure(engine::processDied);
+        changeKey();
     }
 
     /** Replaces MANIFEST in one step, like a rename; the tests of the real directory cover crashes around a rename. */
@@ -108,6 +123,11 @@ public final class SimulatedMachine {
         private final TreeSet<Path> folders = new TreeSet<>();
         private Optional<Manifest> manifest = Optional.empty();
         private Optional<LogFingerprint> fingerprint = Optional.empty();
+
+        @Override
+        public Keyring keys() {
+            return keyring;
+        }
 
         @Override
         public void prepare() {

@@ -36,7 +36,12 @@ final class ObservedLog implements LogStore {
     }
 
     private LogLocation small(LogLocation location) {
-        return new LogLocation(location.walDirectory(), location.snapshotDirectory(), segmentBytes, true, FEW);
+        return new LogLocation(location.walDirectory(), location.snapshotDirectory(), segmentBytes, true, FEW, location.keys());
+    }
+
+    @Override
+    public boolean supportsEncryption() {
+        return log.supportsEncryption();
     }
 
     @Override

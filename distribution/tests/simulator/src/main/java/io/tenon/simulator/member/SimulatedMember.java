@@ -143,7 +143,7 @@ public final class SimulatedMember {
     void createLog(LogBeginning beginning) {
         try {
             LogLocation location = new LogLocation(Path.of("/data/member/wal"), Path.of("/data/member/snap"), settings.segmentBytes(), true,
-                    LogLocation.Retention.DEFAULT);
+                    LogLocation.Retention.DEFAULT, machine.engines().keys());
             SimulatedHost nobody = new SimulatedHost(context.schedule(), random.split(), machineSpeed, work -> { });
             new WalStore(machine.disk(), DirectBackground::new).create(location, beginning, nobody).close();
             machine.processDied();

@@ -89,7 +89,7 @@ public record SimulatedSettings(int members, EngineKind engine, int snapshotCoun
         flags.put("experimental-snapshot-catchup-entries", Integer.toString(catchUp));
         flags.put("experimental-compaction-batch-limit", Integer.toString(compactionBatch));
         flags.put("experimental-enable-lease-checkpoint", Boolean.toString(checkpointed));
-        flags.put("tenon-storage-engine", engine == EngineKind.STRICT ? "simulated" : "mvstore");
+        flags.put("tenon-storage-engine", engine == EngineKind.MVSTORE ? "mvstore" : "simulated");
         return Flags.parse(flags);
     }
 }

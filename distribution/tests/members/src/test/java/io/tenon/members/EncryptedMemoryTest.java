@@ -1,0 +1,15 @@
+package io.tenon.members;
+
+import io.tenon.spi.storage.StorageEngine;
+import io.tenon.storage.memory.MemoryEngine;
+import io.tenon.testkit.storage.StorageEngineContract;
+import org.junit.jupiter.api.Tag;
+
+@Tag("full")
+class EncryptedMemoryTest extends StorageEngineContract {
+
+    @Override
+    protected StorageEngine engine() {
+        return new EncryptedEngine(new MemoryEngine());
+    }
+}
