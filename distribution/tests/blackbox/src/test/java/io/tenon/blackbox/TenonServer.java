@@ -114,7 +114,7 @@ public final class TenonServer extends ServerProcess {
     }
 
     /** Starts nothing yet. */
-    static TenonServer stopped(Map<String, String> environment, Path dataDirectory, String... flags) {
+    public static TenonServer stopped(Map<String, String> environment, Path dataDirectory, String... flags) {
         return new TenonServer(ServerKind.image(), dataDirectory, FreePorts.next(), environment, flags);
     }
 

@@ -10,6 +10,9 @@ import io.tenon.chaos.member.EtcdMethod;
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
 import io.tenon.harness.EtcdVersion;
+import io.tenon.harness.FileSearch;
+import io.tenon.harness.KeyFile;
+import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
 import io.tenon.testkit.TestEffort;
 import io.tenon.wire.etcdserverpb.Compare;
@@ -18,6 +21,7 @@ import io.tenon.wire.etcdserverpb.RequestOp;
 import io.tenon.wire.etcdserverpb.TxnRequest;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -108,19 +112,48 @@ class MixedClusterIT {
     void etcdCatchesUpFromTenonSnapshot() throws Exception {
         // Tenon sends entries as long as its files have them, which is longer than etcd keeps them in memory.
         try (MixedCluster mixed = MixedCluster.start(folder, SHORTEST_LOG, ETCD, ETCD, JOINING_TENON)) {
-            catchUpIn(mixed, 2, 0, MixedClusterIT::fillSegments);
+            catchUpIn(mixed, 2, 0, cluster -> fillLog(cluster, SEGMENTS_MIB));
             MixedCluster.assertLogged(mixed.member(0), "received and saved database snapshot", 0);
             mixed.assertNothingWrong();
         }
     }
 
-    /** Fills segments of the log with transactions that change nothing, so that they add no revisions. */
-    private static void fillSegments(MixedCluster mixed) {
+    /** etcd ignores the variable. A rotation removes the older entries of the leader's log. */
+    @Test
+    void etcdAndEncryptedMembersExchangeSnapshots() throws Exception {
+        KeyFile first = KeyFile.create(folder.resolve("first.key"));
+        KeyFile second = KeyFile.create(folder.resolve("second.key"));
+        try (MixedCluster mixed = MixedCluster.start(folder, SHORT_LOG, Map.of("ETCD_TENON_ENCRYPTION_KEY_FILE", first.path().toString()), ETCD,
+                ServerKind.TENON, ServerKind.TENON)) {
+            ByteString secret = ByteString.copyFromUtf8("Vb4nRt9c");
+            mixed.member(0).client().call(EtcdMethod.TXN, TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder()
+                    .setRequestPut(PutRequest.newBuilder().setKey(secret).setValue(secret))).build(), 20_000);
+            catchUpIn(mixed, 0, 2, cluster -> { });
+            MixedCluster.assertLogged(mixed.member(0), "sent database snapshot", 0);
+            catchUpIn(mixed, 2, 0, cluster -> {
+                // More than a follower keeps in memory. The present leader keeps all that a member lacks, so a follower takes over.
+                fillLog(cluster, 3);
+                cluster.cluster().lead(cluster.member(1));
+                OperatorShell leader = new OperatorShell(cluster.member(1).data());
+                leader.run("config set", KeyFile.FLAG, second.path().toString(), "--keep").ok();
+                second.awaitComplete(leader);
+            });
+            MixedCluster.assertLogged(mixed.member(0), "received and saved database snapshot", 0);
+            mixed.assertNothingWrong();
+            for (MemberProcess member : mixed.cluster().members()) {
+                Map<String, List<String>> found = FileSearch.find(member.data(), List.of(secret.toStringUtf8()));
+                assertEquals(member.kind() == ETCD, !found.isEmpty(), member.name() + " " + found);
+            }
+        }
+    }
+
+    /** Fills the log with transactions that change nothing, so that they add no revisions. */
+    private static void fillLog(MixedCluster mixed, int mebibytes) {
         ByteString key = ByteString.copyFromUtf8("nobody writes it");
         PutRequest large = PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFrom(new byte[1 << 20])).build();
         TxnRequest never = TxnRequest.newBuilder().addCompare(Compare.newBuilder().setKey(key).setTarget(Compare.CompareTarget.VERSION).setVersion(1))
                 .addSuccess(RequestOp.newBuilder().setRequestPut(large)).build();
-        for (int i = 0; i < SEGMENTS_MIB; i++) {
+        for (int i = 0; i < mebibytes; i++) {
             mixed.member(2).client().call(EtcdMethod.TXN, never, 20_000);
         }
     }

@@ -33,7 +33,7 @@ final class ControlPlane implements AutoCloseable {
     ControlPlane(Path folder, String etcdEndpoint, List<String> flags) throws IOException, GeneralSecurityException {
         this.folder = Files.createDirectories(folder);
         config = KubernetesConfig.selfSigned(folder);
-        apiServer = config.apiServer(program("kube-apiserver"), "http://" + etcdEndpoint,
+        apiServer = config.apiServer(program("kube-apiserver"), etcdEndpoint.startsWith("https://") ? etcdEndpoint : "http://" + etcdEndpoint,
                 Stream.concat(Stream.of("--etcd-compaction-interval=3s"), flags.stream()).toList());
         controllers = config.controllerManager(program("kube-controller-manager"), List.of("--kube-api-qps=500", "--kube-api-burst=500"));
     }

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -70,10 +71,15 @@ public final class RolloutCluster implements AutoCloseable {
 
     /** Three members with these flags, of which m3 leads. */
     public static RolloutCluster start(Path folder, String... flags) throws IOException {
+        return start(folder, _ -> List.of(flags));
+    }
+
+    /** As {@link #start(Path, String...)}, with flags that depend on the member, which has not started yet. */
+    public static RolloutCluster start(Path folder, Function<TenonServer, List<String>> flags) throws IOException {
         var cluster = new RolloutCluster(folder, "m1", "m2", "m3");
         try {
             for (String name : List.of("m1", "m2", "m3")) {
-                cluster.launch(name, flags);
+                cluster.add(name).launch(flags.apply(cluster.server(name)));
             }
             cluster.awaitReady();
             cluster.lead("m3");
@@ -93,9 +99,14 @@ public final class RolloutCluster implements AutoCloseable {
 
     /** Of two equal flags, the later one counts. */
     TenonServer launch(String name, String... flags) throws IOException {
+        add(name, flags).launch();
+        return server(name);
+    }
+
+    private TenonServer add(String name, String... flags) throws IOException {
         String[] all = Stream.of(peerFlags(name), new String[] {"--tenon-rollout-signers-file=" + signersFile}, flags).flatMap(Stream::of)
                 .toArray(String[]::new);
-        servers.put(name, TenonServer.launch(folder.resolve(name), all));
+        servers.put(name, TenonServer.stopped(Map.of(), folder.resolve(name), all));
         return server(name);
     }
 
@@ -236,7 +247,7 @@ public final class RolloutCluster implements AutoCloseable {
         }
     }
 
-    void lead(String name) throws IOException {
+    public void lead(String name) throws IOException {
         lead(server(name).endpoint(), servers.values().stream().map(TenonServer::endpoint).toList());
     }
 
