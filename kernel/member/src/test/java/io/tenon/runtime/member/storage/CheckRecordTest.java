@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,8 +49,17 @@ class CheckRecordTest {
     @Test
     void longKeyIsRecordedByItsBeginning() throws IOException {
         Path file = folder.resolve("file");
-        new CheckRecord(new StorePlace(Bucket.TENON_V2, ByteString.copyFromUtf8("k".repeat(30_000))), Long.MAX_VALUE, 1).write(file);
-        assertEquals(Optional.of(new CheckRecord(new StorePlace(Bucket.TENON_V2, ByteString.copyFromUtf8("k".repeat(256))), Long.MAX_VALUE, 1)),
+        new CheckRecord(new StorePlace(Bucket.META, ByteString.copyFromUtf8("k".repeat(30_000))), Long.MAX_VALUE, 1).write(file);
+        assertEquals(Optional.of(new CheckRecord(new StorePlace(Bucket.META, ByteString.copyFromUtf8("k".repeat(256))), Long.MAX_VALUE, 1)),
                 CheckRecord.read(file));
+    }
+
+    @Test
+    void namesOfUsersAndOfV2KeysAreNotRecorded() throws IOException {
+        Path file = folder.resolve("file");
+        for (Bucket bucket : List.of(Bucket.AUTH_USERS, Bucket.TENON_V2)) {
+            new CheckRecord(new StorePlace(bucket, ByteString.copyFromUtf8("alice")), 7, 1).write(file);
+            assertEquals(Optional.of(new CheckRecord(new StorePlace(bucket, ByteString.EMPTY), 7, 1)), CheckRecord.read(file));
+        }
     }
 }
