@@ -2,6 +2,7 @@ package io.tenon.listener;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,12 +12,14 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
 import io.tenon.api.Refusals;
 import io.tenon.api.RefusedException;
 import io.tenon.api.request.RequestMemory;
@@ -24,12 +27,15 @@ import io.tenon.api.status.BundleFaults;
 import io.tenon.grpc.call.ClientToken;
 import io.tenon.listener.added.AddedService;
 import io.tenon.listener.added.ApiLimits;
+import io.tenon.servers.Await;
 import io.tenon.spi.http.ClientKeys;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RangeResponse;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
@@ -119,6 +125,31 @@ class AddedServiceTest extends ClientPortsFixture {
         assertEquals("RESOURCE_EXHAUSTED: etcdserver: too many requests", refusal(new byte[1]));
         released.complete(null);
         assertEquals(3, blocked.get().length);
+    }
+
+    @Test
+    void longPollDoesNotCountAgainstLimit() {
+        var waiting = new ConcurrentLinkedQueue<StreamObserver<byte[]>>();
+        serveUnary((_, answer) -> waiting.add(answer));
+        Await.until("three open calls", () -> {
+            var _ = ClientCalls.futureUnaryCall(channel.newCall(BytesServiceClient.ECHO, CallOptions.DEFAULT), new byte[1]);
+            return waiting.size() >= 3;
+        });
+    }
+
+    @Test
+    void blockedStreamOfAnswersCountsAgainstLimit() throws Exception {
+        serve(ServerServiceDefinition.builder("test.Bytes").addMethod(LIST, ServerCalls.asyncServerStreamingCall((_, answers) -> {
+            arrived.complete(null);
+            released.join();
+            answers.onCompleted();
+        })));
+        Iterator<byte[]> blocked = ClientCalls.blockingServerStreamingCall(channel, LIST, CallOptions.DEFAULT, new byte[1]);
+        arrived.get();
+        Iterator<byte[]> next = ClientCalls.blockingServerStreamingCall(channel, LIST, CallOptions.DEFAULT, new byte[1]);
+        assertEquals(Status.Code.RESOURCE_EXHAUSTED, assertThrows(StatusRuntimeException.class, next::hasNext).getStatus().getCode());
+        released.complete(null);
+        assertFalse(blocked.hasNext());
     }
 
     @Test

@@ -74,7 +74,7 @@ public final class AddedService implements ServerInterceptor {
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (isUnary(call) && !permits.tryAcquire()) {
+        if (needsPermit(call) && !permits.tryAcquire()) {
             limits.refused().increment();
             call.close(statusOf(TOO_MANY_REQUESTS), new Metadata());
             return new ServerCall.Listener<>() {
@@ -83,6 +83,11 @@ public final class AddedService implements ServerInterceptor {
         var added = new AddedCall<>(call, headers);
         added.submit(() -> added.service = next.startCall(added, headers));
         return added.new Events();
+    }
+
+    /** A call with one request counts until its method has returned. It may stay open for longer, as a long poll or a stream of answers does. */
+    private static boolean needsPermit(ServerCall<?, ?> call) {
+        return call.getMethodDescriptor().getType().clientSendsOneMessage();
     }
 
     private static boolean isUnary(ServerCall<?, ?> call) {
@@ -126,10 +131,11 @@ public final class AddedService implements ServerInterceptor {
         /** Guarded by this object, as is the next field. */
         private final Queue<Runnable> events = new ArrayDeque<>();
         private Optional<Thread> thread = Optional.empty();
-        /** Used only by the events, as is the next field. */
+        /** Used only by the events, as are the next fields. */
         private Listener<Q> service = new Listener<>() {
         };
         private boolean hasFailed;
+        private boolean hasPermit = needsPermit(this);
 
         AddedCall(ServerCall<Q, A> call, Metadata headers) {
             super(call);
@@ -276,11 +282,16 @@ public final class AddedService implements ServerInterceptor {
                 } finally {
                     releaseMemory();
                     blockReport.ifPresent(report -> report.cancel(false));
-                    if (isUnary(this)) {
-                        permits.release();
-                    }
+                    releasePermit();
                 }
             });
+        }
+
+        private void releasePermit() {
+            if (hasPermit) {
+                hasPermit = false;
+                permits.release();
+            }
         }
 
         /** Called on the event loop. */
@@ -300,6 +311,7 @@ public final class AddedService implements ServerInterceptor {
             @Override
             public void onHalfClose() {
                 submitWhileSound(() -> service.onHalfClose());
+                submit(AddedCall.this::releasePermit);
             }
 
             @Override
