@@ -29,19 +29,22 @@ import java.util.OptionalInt;
  * and keeps the names, lines and stack traces of the original. Each body becomes:
  *
  * {@snippet :
- * ClassLoader before = swap(Original.class.getClassLoader());
+ * ClassLoader before = enter();
  * try {
  *     // the original body
  * } finally {
- *     swap(before);
+ *     leave(before);
  * }
  * }
  */
 final class ContextLoaderWeaver {
-    private static final String SWAP = "tenon$swapContextLoader";
+    private static final String ENTER = "tenon$enter";
+    private static final String LEAVE = "tenon$leave";
+    private static final int ADDED_METHOD = ClassFile.ACC_PRIVATE | ClassFile.ACC_STATIC | ClassFile.ACC_SYNTHETIC;
     private static final ClassDesc LOADER = ClassDesc.of("java.lang.ClassLoader");
     private static final ClassDesc THREAD = ClassDesc.of("java.lang.Thread");
-    private static final MethodTypeDesc SWAP_TYPE = MethodTypeDesc.of(LOADER, LOADER);
+    private static final MethodTypeDesc LOADER_RESULT = MethodTypeDesc.of(LOADER);
+    private static final MethodTypeDesc LEAVE_TYPE = MethodTypeDesc.of(CD_void, LOADER);
 
     private final ClassModel original;
 
@@ -56,7 +59,7 @@ final class ContextLoaderWeaver {
     static byte[] weave(byte[] classFile, ClassLoader loader) {
         ClassFile files = ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(ClassHierarchyResolver.ofResourceParsing(loader).cached()));
         ClassModel original = files.parse(classFile);
-        // An older interface cannot have the added method.
+        // An older interface cannot have the added methods.
         if (original.majorVersion() < ClassFile.JAVA_8_VERSION || original.methods().stream().allMatch(method -> method.code().isEmpty())) {
             return classFile;
         }
@@ -68,8 +71,8 @@ final class ContextLoaderWeaver {
                 method.with(part);
             }
         });
-        return files.transformClass(original, bodies.andThen(ClassTransform.endHandler(type -> type.withMethodBody(SWAP, SWAP_TYPE,
-                ClassFile.ACC_PRIVATE | ClassFile.ACC_STATIC | ClassFile.ACC_SYNTHETIC, ContextLoaderWeaver::writeSwap))));
+        return files.transformClass(original, bodies.andThen(ClassTransform.endHandler(type -> type
+                .withMethodBody(ENTER, LOADER_RESULT, ADDED_METHOD, weaver::writeEnter).withMethodBody(LEAVE, LEAVE_TYPE, ADDED_METHOD, weaver::writeLeave))));
     }
 
     private void wrap(CodeModel body, CodeBuilder code) {
@@ -81,17 +84,16 @@ final class ContextLoaderWeaver {
         }
         int before = ((CodeAttribute) body).maxLocals();
         elements.subList(0, first.getAsInt()).forEach(code);
-        code.ldc(original.thisClass()).invokevirtual(CD_Class, "getClassLoader", MethodTypeDesc.of(LOADER));
-        Label start = swap(code).astore(before).newBoundLabel();
+        Label start = call(code, ENTER, LOADER_RESULT).astore(before).newBoundLabel();
         for (CodeElement element : elements.subList(first.getAsInt(), elements.size())) {
             if (element instanceof ReturnInstruction) {
-                swap(code.aload(before)).pop();
+                leave(code, before);
             }
             code.with(element);
         }
         Label handler = code.newBoundLabel();
         // The last entry of the exception table, so the handlers of the body come first.
-        swap(code.aload(before)).pop().athrow().exceptionCatchAll(start, handler, handler);
+        leave(code, before).athrow().exceptionCatchAll(start, handler, handler);
     }
 
     /** The JVM allows no handler around the call of {@code super} or {@code this}. Empty if there are several such calls, as Groovy writes them. */
@@ -112,20 +114,47 @@ final class ContextLoaderWeaver {
         return calls.size() == 1 ? OptionalInt.of(calls.getFirst() + 1) : OptionalInt.empty();
     }
 
-    private CodeBuilder swap(CodeBuilder code) {
-        return code.invokestatic(original.thisClass().asSymbol(), SWAP, SWAP_TYPE, original.flags().has(AccessFlag.INTERFACE));
+    private CodeBuilder call(CodeBuilder code, String name, MethodTypeDesc type) {
+        return code.invokestatic(original.thisClass().asSymbol(), name, type, original.flags().has(AccessFlag.INTERFACE));
     }
 
-    /** Sets the loader, and returns the one before. Some threads of the JDK, such as that of a {@code Cleaner}, refuse that, and keep theirs. */
-    private static void writeSwap(CodeBuilder code) {
-        MethodTypeDesc currentThread = MethodTypeDesc.of(THREAD);
+    private CodeBuilder leave(CodeBuilder code, int before) {
+        return call(code.aload(before), LEAVE, LEAVE_TYPE);
+    }
+
+    private CodeBuilder ownLoader(CodeBuilder code) {
+        return code.ldc(original.thisClass()).invokevirtual(CD_Class, "getClassLoader", LOADER_RESULT);
+    }
+
+    /** Sets the class's loader, and returns the one before. If the thread has that loader or a child of it, changes nothing, and returns the class's loader. */
+    private void writeEnter(CodeBuilder code) {
+        int own = code.allocateLocal(TypeKind.REFERENCE);
         int before = code.allocateLocal(TypeKind.REFERENCE);
+        int ancestor = code.allocateLocal(TypeKind.REFERENCE);
+        Label isInside = code.newLabel();
+        Label isOutside = code.newLabel();
+        ownLoader(code).astore(own);
+        currentThread(code).invokevirtual(THREAD, "getContextClassLoader", LOADER_RESULT).dup().astore(before).astore(ancestor);
+        Label compare = code.newBoundLabel();
+        code.aload(ancestor).aload(own).if_acmpeq(isInside).aload(ancestor).ifnull(isOutside)
+                .aload(ancestor).invokevirtual(LOADER, "getParent", LOADER_RESULT).astore(ancestor).goto_(compare)
+                .labelBinding(isInside).aload(own).areturn();
+        set(code.labelBinding(isOutside), own).aload(before).areturn();
+    }
+
+    /** Takes the result of the method above, and reverts its change. */
+    private void writeLeave(CodeBuilder code) {
         Label end = code.newLabel();
-        code.invokestatic(THREAD, "currentThread", currentThread).invokevirtual(THREAD, "getContextClassLoader", MethodTypeDesc.of(LOADER)).astore(before)
-                .aload(before).aload(0).if_acmpeq(end)
-                .trying(attempt -> attempt.invokestatic(THREAD, "currentThread", currentThread).aload(0)
-                                .invokevirtual(THREAD, "setContextClassLoader", MethodTypeDesc.of(CD_void, LOADER)),
-                        catches -> catches.catching(ClassDesc.of("java.lang.SecurityException"), CodeBuilder::pop))
-                .labelBinding(end).aload(before).areturn();
+        set(ownLoader(code).aload(0).if_acmpeq(end), 0).labelBinding(end).return_();
+    }
+
+    private static CodeBuilder currentThread(CodeBuilder code) {
+        return code.invokestatic(THREAD, "currentThread", MethodTypeDesc.of(THREAD));
+    }
+
+    /** Some threads of the JDK, such as that of a {@code Cleaner}, refuse a loader, and keep theirs. */
+    private static CodeBuilder set(CodeBuilder code, int loader) {
+        return code.trying(attempt -> currentThread(attempt).aload(loader).invokevirtual(THREAD, "setContextClassLoader", LEAVE_TYPE),
+                catches -> catches.catching(ClassDesc.of("java.lang.SecurityException"), CodeBuilder::pop));
     }
 }

@@ -16,6 +16,8 @@ import java.io.InputStream;
 import java.lang.ref.Cleaner;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Proxy;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -73,6 +75,12 @@ class ContextLoadersTest {
                         yield Thread.currentThread().getContextClassLoader();
                     }
                 }
+                case "child" -> {
+                    try (var child = new URLClassLoader(new URL[0], Plugin.class.getClassLoader())) {
+                        use(child);
+                        yield child.equals(apply("call").call());
+                    }
+                }
                 case "pool" -> {
                     ExecutorService pool = Executors.newSingleThreadExecutor();
                     pool.submit(System::nanoTime).get();
@@ -88,6 +96,10 @@ class ContextLoadersTest {
                 case "jdbc" -> DriverManager.getConnection("jdbc:mine:") != null;
                 default -> throw new IOException(question);
             };
+        }
+
+        private static void use(ClassLoader loader) {
+            Thread.currentThread().setContextClassLoader(loader);
         }
     }
 
@@ -212,6 +224,13 @@ class ContextLoadersTest {
             assertSame(before, Thread.currentThread().getContextClassLoader());
         }
         assertThrows(IOException.class, () -> ask(bundle, "failure"));
+        assertSame(before, Thread.currentThread().getContextClassLoader());
+    }
+
+    @Test
+    void childLoaderThatTheBundleSetsStaysUntilTheCallEnds() throws Exception {
+        ClassLoader before = Thread.currentThread().getContextClassLoader();
+        assertEquals(true, ask(start(ADDED), "child"));
         assertSame(before, Thread.currentThread().getContextClassLoader());
     }
 
