@@ -1,5 +1,6 @@
 package io.tenon.backup;
 
+import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.api.encryption.Keyring;
 import io.tenon.api.status.Problem;
 import io.tenon.backup.SnapshotFolder.Saved;
@@ -39,6 +40,12 @@ final class SnapshotEncryption {
         try (Keyring.Use use = keys.use()) {
             return folder.save(opener, time, use.key().isPresent() ? Optional.of(keyFile.required()) : Optional.empty());
         }
+    }
+
+    /** False for a file with another key than the backup's. After a change of that key, or a rollout that was taken back, the operator may discard the other. */
+    boolean canOpen(Saved saved) throws IOException {
+        Optional<String> needed = EncryptableFile.keyIdOf(saved.file());
+        return needed.isEmpty() || needed.equals(keyFile.key().map(MasterKey::id));
     }
 
     /** Encrypts at most one file, so that the schedule goes on between two. True if it should be called again at once. */

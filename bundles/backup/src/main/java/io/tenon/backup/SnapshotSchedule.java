@@ -221,17 +221,13 @@ public final class SnapshotSchedule implements KeyFollower, MetricSource {
     private Duration firstPause() {
         try {
             Instant now = Instant.now();
-            Optional<Instant> newest = newestUntil(folder.list(), now);
-            newestEpochSeconds = newest.map(Instant::getEpochSecond).orElse(0L);
-            return newest.map(time -> Duration.between(now, time.plus(interval))).orElse(Duration.ZERO);
+            Optional<Saved> newest = folder.list().stream().filter(saved -> !saved.time().isAfter(now)).findFirst();
+            newestEpochSeconds = newest.map(saved -> saved.time().getEpochSecond()).orElse(0L);
+            return newest.isPresent() && encryption.canOpen(newest.get()) ? Duration.between(now, newest.get().time().plus(interval)) : Duration.ZERO;
         } catch (IOException unreadable) {
             fail(unreadable);
             return Duration.ZERO;
         }
-    }
-
-    private static Optional<Instant> newestUntil(List<Saved> newestFirst, Instant now) {
-        return newestFirst.stream().map(Saved::time).filter(time -> !time.isAfter(now)).findFirst();
     }
 
     /** Snapshots that take longer than their interval leave the disk alone for half of the time. */

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.encryption.EncryptableFile;
 import io.tenon.api.encryption.Keyring;
 import io.tenon.api.status.Problem;
+import io.tenon.backup.SnapshotFolder.Saved;
 import io.tenon.testkit.TestKey;
 import java.io.IOException;
 import java.io.InputStream;
@@ -74,6 +75,19 @@ class SnapshotEncryptionTest {
         assertEquals(Optional.of(keyFile.id()), EncryptableFile.keyIdOf(encrypted));
         assertArrayEquals(Files.readAllBytes(plain), content(encrypted));
         assertTrue(assertThrows(IOException.class, () -> new KeyFile(Optional.empty()).snapshotAt(encrypted)).getMessage().contains(keyFile.id()));
+    }
+
+    @Test
+    void snapshotOfAnotherKeyCannotBeOpened() throws Exception {
+        Saved plain = start().save(SnapshotFolderTest::database, NOON);
+        turnOn();
+        Saved encrypted = start().save(SnapshotFolderTest::database, NOON.plusSeconds(1));
+        assertTrue(start().canOpen(encrypted));
+        for (Optional<Path> other : List.of(Optional.<Path>empty(), Optional.of(Files.writeString(disk.resolve("other"), "2".repeat(64))))) {
+            keyFile = new KeyFile(other);
+            assertTrue(start().canOpen(plain));
+            assertFalse(start().canOpen(encrypted));
+        }
     }
 
     @Test
