@@ -68,6 +68,10 @@ final class SnapshotSurvey {
         }
     }
 
+    private static boolean isScheduled(Path file) {
+        return SCHEDULED.matcher(file.getFileName().toString()).matches();
+    }
+
     /** A copy keeps the name of a scheduled snapshot, but not always its time of modification. */
     private static Instant timeOf(Path file) {
         Matcher name = SCHEDULED.matcher(file.getFileName().toString());
@@ -96,8 +100,9 @@ final class SnapshotSurvey {
             failed.add(Source.without(file.toString(), Kind.SNAPSHOT, Status.DAMAGED, damaged.getMessage()));
             return;
         } catch (IOException unreadable) {
-            // After a change of the backup's key, the older files must not hold up a recovery.
-            Optional<Instant> time = Optional.of(timeOf(file)).filter(_ -> unreadable.getCause() instanceof MissingKeyException);
+            // After a change of the backup's key, the older files must not hold up a recovery. Only the names of one schedule prove which are older.
+            boolean hasSuccessor = isScheduled(file) && newest.stream().anyMatch(later -> isScheduled(later.snapshot.path()));
+            Optional<Instant> time = Optional.of(timeOf(file)).filter(_ -> hasSuccessor && unreadable.getCause() instanceof MissingKeyException);
             failed.add(Source.without(file.toString(), Kind.SNAPSHOT, Status.UNREADABLE, Workspace.reason(unreadable))
                     .reaching(new Reach(OptionalLong.empty(), 0, 0, time)));
             return;

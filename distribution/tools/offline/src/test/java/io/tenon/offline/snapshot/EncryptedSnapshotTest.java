@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,6 +75,13 @@ class EncryptedSnapshotTest {
 
         UtilResult outdated = UtilResult.of("recover", encrypted.getParent(), "--key-file", otherKey);
         assertTrue(outdated.err().contains(encrypted + " cannot be read, and may have a newer state"), outdated::toString);
+    }
+
+    @Test
+    void forgottenKeyIsNoReasonToTakeARecentlyCopiedFile() throws IOException {
+        Files.setLastModifiedTime(plain, FileTime.from(Instant.parse("2026-06-01T00:00:00Z")));
+        UtilResult result = UtilResult.of("recover", encrypted.getParent(), plain);
+        assertTrue(result.err().contains(encrypted + " cannot be read, and may have a newer state"), result::toString);
     }
 
     @Test
