@@ -141,11 +141,6 @@ public final class DamagedLog {
         return log;
     }
 
-    /** Reads a log without encryption. */
-    public static DamagedLog read(Path directory) throws IOException {
-        return read(directory, new Keyring());
-    }
-
     /** The {@link #identity} of the log in a folder, which needs no key. */
     public static Optional<LogIdentity> identify(Path directory) throws IOException {
         return readBest(directory, new Keyring()).identity();
@@ -233,11 +228,6 @@ public final class DamagedLog {
     /** As {@link io.tenon.spi.log.InspectedLog#beginsWithRestore}. */
     public boolean beginsWithRestore() {
         return beginsWithRestore;
-    }
-
-    /** The newest valid snapshot in a folder of snapshot files without encryption. */
-    public static Optional<Snapshot> newestSnapshot(Path directory) throws IOException {
-        return newestSnapshot(directory, new Keyring());
     }
 
     /**

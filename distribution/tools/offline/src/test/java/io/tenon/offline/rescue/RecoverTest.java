@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.rescue.MemberHistory.State;
 import io.tenon.offline.snapshot.OfflineMember;
@@ -94,7 +95,7 @@ class RecoverTest {
     }
 
     private static long clusterOf(Path directory) throws IOException {
-        return DamagedLog.read(directory.resolve("member/wal")).identity().orElseThrow().clusterId();
+        return DamagedLog.read(directory.resolve("member/wal"), new Keyring()).identity().orElseThrow().clusterId();
     }
 
     @Test

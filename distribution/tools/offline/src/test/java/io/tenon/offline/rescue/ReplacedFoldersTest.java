@@ -11,6 +11,7 @@ import io.tenon.api.consensus.Entry;
 import io.tenon.api.consensus.EntryType;
 import io.tenon.api.consensus.HardState;
 import io.tenon.api.disk.DurableFiles;
+import io.tenon.api.encryption.Keyring;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.rescue.MemberHistory.State;
 import io.tenon.offline.snapshot.OfflineMember;
@@ -297,7 +298,7 @@ class ReplacedFoldersTest {
         assertRefused("start once with --force-new-cluster");
         try (OfflineMember member = MemberHistory.start(data, FORCED)) {
             // Without a snapshot, a new member would get the blank entries instead of the keys.
-            Await.until("a snapshot", () -> assertDoesNotThrow(() -> DamagedLog.newestSnapshot(data.resolve("member/snap"))).isPresent());
+            Await.until("a snapshot", () -> assertDoesNotThrow(() -> DamagedLog.newestSnapshot(data.resolve("member/snap"), new Keyring())).isPresent());
             member.flush();
         }
         assertEquals(latest, MemberHistory.served(data));
