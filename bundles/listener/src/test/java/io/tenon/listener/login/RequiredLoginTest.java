@@ -41,7 +41,7 @@ class RequiredLoginTest {
     private static Demand demandOfBundle(Class<?>... classes) {
         List<String> files = Stream.of(classes).map(type -> type.getName().replace('.', '/') + ".class").toList();
         BundleWiring wiring = fake(BundleWiring.class, (_, method, _) -> method.getName().equals("listResources") ? files : Harmless.class.getClassLoader());
-        return RequiredLogin.of(fake(Gate.class, (_, _, _) -> false), fake(Bundle.class, (_, _, _) -> wiring)).demand();
+        return RequiredLogin.of(fake(Gate.class, (_, _, _) -> false), fake(Bundle.class, (_, method, _) -> method.getName().equals("adapt") ? wiring : "mine")).demand();
     }
 
     @ParameterizedTest
