@@ -166,8 +166,9 @@ class ProtectionCheckTest {
 
     @Test
     void eachProtectingFlagBesideAFileIsNoticed() throws IOException {
-        List<String> flags = Flags.names().stream().filter(flag -> flag.matches("(?!discovery|tls-max|client-(cert|key)-file).*(tls|-file|-auth|allowed|cipher).*"))
-                .toList();
+        // A former key asks for no protection, and a start that needs it ends without it.
+        List<String> flags = Flags.names().stream()
+                .filter(flag -> flag.matches("(?!discovery|tls-max|client-(cert|key)-file|.*old-key).*(tls|-file|-auth|allowed|cipher).*")).toList();
         assertTrue(flags.size() > 20, flags::toString);
         for (String flag : flags) {
             StartupAction action = decide("--" + flag + "=true file name: a");

@@ -53,6 +53,7 @@ final class SealedFileProvider extends FileSystemProvider {
     }
 
     @Override
+    @SuppressWarnings("StreamResourceLeak") // The result closes the entries.
     public DirectoryStream<Path> newDirectoryStream(Path folder, DirectoryStream.Filter<? super Path> filter) throws IOException {
         DirectoryStream<Path> entries = Files.newDirectoryStream(stored(folder), entry -> filter.accept(system.view(entry)));
         return new DirectoryStream<>() {
