@@ -22,6 +22,7 @@ import io.tenon.wire.etcdserverpb.LeaseTimeToLiveResponse;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -191,6 +192,11 @@ abstract class LeaseCalls implements Leases {
         }
         // etcd takes the header before the renewal.
         ResponseHeader before = header();
+        long ttlSeconds = renewAtOnce(request.getID(), call.askedNanos);
+        if (ttlSeconds > 0) {
+            call.reply.accept(keepAliveResponse(before, request.getID(), ttlSeconds));
+            return;
+        }
         if (!lessor.leads()) {
             askLeader(call, here -> new ForwardedCall.KeepAlive(request.getID(), before, call.reply, here), () -> keepAlive(call));
             return;
@@ -204,12 +210,29 @@ abstract class LeaseCalls implements Leases {
             ifStillUnknown(request.getID(), call, () -> keepAlive(call), () -> keepAliveResponse(before, request.getID(), 0));
         } else if (!lessor.canRenew(place, settings.clock().nanos(call.askedNanos))) {
             waitForEnd(new LateRenewal(call, before, call.askedNanos + services.waitNanos));
-        } else if (settings.checkpoints() && lessor.table().checkpointSeconds(place) > 0) {
-            clearCheckpoint(request.getID(), call.reply, () -> keepAlive(call));
         } else {
-            lessor.renew(place, expiryTimeNanos());
-            call.reply.accept(keepAliveResponse(before, request.getID(), lessor.table().ttlSeconds(place)));
+            clearCheckpoint(request.getID(), call.reply, () -> keepAlive(call));
         }
+    }
+
+    /** Renews a lease if nothing has to happen before. Returns its TTL in seconds, or 0 if it was not renewed. */
+    private long renewAtOnce(long id, long askedNanos) {
+        if (retired || ports.isEmpty() || !lessor.leads() || leadership.mustBeConfirmed()) {
+            return 0;
+        }
+        int place = lessor.table().find(id);
+        if (place == LeaseTable.NONE || !lessor.canRenew(place, settings.clock().nanos(askedNanos))
+                || settings.checkpoints() && lessor.table().checkpointSeconds(place) > 0) {
+            return 0;
+        }
+        lessor.renew(place, expiryTimeNanos());
+        return lessor.table().ttlSeconds(place);
+    }
+
+    /** Answers a {@link RenewalBatch}. */
+    void renewAtOnce(long[] ids, Reply<long[]> ttlsSeconds) {
+        long askedNanos = services.nanoClock.getAsLong();
+        onApplyLoop(() -> ttlsSeconds.accept(Arrays.stream(ids).map(id -> renewAtOnce(id, askedNanos)).toArray()), ttlsSeconds);
     }
 
     private long expiryTimeNanos() {

@@ -17,13 +17,14 @@ import io.tenon.wire.etcdserverpb.ResponseHeader;
 import io.tenon.wire.leasepb.LeaseInternalRequest;
 import io.tenon.wire.leasepb.LeaseInternalResponse;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
-/** Answers other members' calls about leases: etcd's protobuf messages, by POST to the leader's peer port. Thread-safe. */
+/** Answers other members' calls about leases: etcd's protobuf messages or a {@link RenewalBatch}, by POST to the leader's peer port. Thread-safe. */
 final class LeaseEndpoint {
     static final String KEEP_ALIVE = "/leases";
     static final String TIME_TO_LIVE = "/leases/internal";
-    static final List<String> PATHS = List.of(KEEP_ALIVE, TIME_TO_LIVE);
+    static final List<String> PATHS = List.of(KEEP_ALIVE, TIME_TO_LIVE, RenewalBatch.PATH);
     static final int MOST_BODY_BYTES = 64 << 10;
     static final String PROTOBUF = "application/protobuf";
     static final int OK = 200;
@@ -48,10 +49,11 @@ final class LeaseEndpoint {
             return;
         }
         try {
-            if (request.path().equals(KEEP_ALIVE)) {
-                keepAlive(LeaseKeepAliveRequest.parseFrom(request.body()), reply);
-            } else {
-                timeToLive(LeaseInternalRequest.parseFrom(request.body()).getLeaseTimeToLiveRequest(), reply);
+            switch (request.path()) {
+                case KEEP_ALIVE -> keepAlive(LeaseKeepAliveRequest.parseFrom(request.body()), reply);
+                case RenewalBatch.PATH -> calls.renewAtOnce(RenewalBatch.decode(request.body()).orElseThrow(() -> new InvalidProtocolBufferException("no ids")),
+                        new Answer<>(reply, BAD_REQUEST, ttls -> PeerAnswer.of(OK, RenewalBatch.CONTENT_TYPE, RenewalBatch.encode(ttls))));
+                default -> timeToLive(LeaseInternalRequest.parseFrom(request.body()).getLeaseTimeToLiveRequest(), reply);
             }
         } catch (InvalidProtocolBufferException unreadable) {
             reply.accept(PeerAnswer.text(BAD_REQUEST, "error unmarshalling request"));
@@ -67,7 +69,8 @@ final class LeaseEndpoint {
     }
 
     private static PeerAnswer answer(LeaseKeepAliveResponse renewed) {
-        return renewed.getTTL() == 0 ? leaseNotFound() : protobuf(renewed.toBuilder().clearHeader().build());
+        return renewed.getTTL() == 0 ? leaseNotFound()
+                : new PeerAnswer(OK, Map.of("Content-Type", PROTOBUF, RenewalBatch.OFFER, RenewalBatch.VERSION), renewed.toBuilder().clearHeader().build().toByteString());
     }
 
     /** The header is present and empty: the asking member has its own. */

@@ -22,11 +22,14 @@ import io.tenon.wire.leasepb.LeaseInternalResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
@@ -34,13 +37,16 @@ import java.util.function.LongSupplier;
  * until the request's deadline. While no leader is known, calls wait for one.
  *
  * <p>Few calls to one leader are in flight at once, more of them wait, and beyond that they are refused. A loop of its own keeps the time; it sleeps
- * while no call waits. Responses are passed on by the transport's thread that received them.
+ * while no call waits. If the leader offers it, renewals are first tried in a {@link RenewalBatch}. Responses are passed on by the transport's thread that
+ * received them.
  */
 final class LeaseForwarder implements Loop {
     /** Calls that may be held; a stream of keep-alives has one. */
     static final int MOST_HELD = 65_536;
     /** Calls that are in flight to the leader at once. */
     static final int MOST_IN_FLIGHT = 256;
+    /** With more, a batch would have fewer renewals. With one, a lost connection would delay all. */
+    static final int MAX_BATCHES_IN_FLIGHT = 2;
     static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     /** About an election timeout: a leader that does not answer for this long may be deposed. Each forwarded call may be sent twice. */
     static final long MOST_ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
@@ -51,10 +57,12 @@ final class LeaseForwarder implements Loop {
     private final Queue<Call> arrived = new ConcurrentLinkedQueue<>();
     /** Owned by the loop, oldest first. */
     private final ArrayDeque<Call> ready = new ArrayDeque<>();
+    /** Owned by the loop: the renewals that have not been tried yet, oldest first. */
+    private final ArrayDeque<Call> renewals = new ArrayDeque<>();
     /** Owned by the loop: each waits equally long, so the first to come is the first to go. */
     private final ArrayDeque<Call> paused = new ArrayDeque<>();
     /** Owned by the loop. */
-    private LeaderCalls leaderCalls = new LeaderCalls(0, new AtomicInteger());
+    private LeaderCalls leaderCalls = new LeaderCalls(0);
     /** Owned by the loop: when waiting calls check for another leader; {@link #NEVER} while none wait. */
     private long lookAgainNanos = NEVER;
     private volatile Runnable wake = () -> { };
@@ -74,7 +82,11 @@ final class LeaseForwarder implements Loop {
     }
 
     /** Calls in flight to one leader. The next leader begins with none, so that a silent one does not hold up calls to its successor. */
-    private record LeaderCalls(long leader, AtomicInteger calls) {
+    private record LeaderCalls(long leader, AtomicInteger calls, AtomicInteger batches, AtomicReference<Optional<URI>> batchUrl) {
+
+        LeaderCalls(long leader) {
+            this(leader, new AtomicInteger(), new AtomicInteger(), new AtomicReference<>(Optional.empty()));
+        }
 
         boolean isFull() {
             return calls.get() >= MOST_IN_FLIGHT;
@@ -89,12 +101,15 @@ final class LeaseForwarder implements Loop {
         long pausedUntilNanos;
         /** URLs of the leader that are still to be tried before a pause. */
         private List<URI> urls = List.of();
-        /** The leader that this call was sent to last. */
+        /** The leader that this call was sent to last, and its URL. */
         private LeaderCalls sent = leaderCalls;
+        private Optional<URI> sentUrl = Optional.empty();
+        boolean mayJoinBatch;
 
         Call(ForwardedCall forwarded, long deadlineNanos) {
             this.forwarded = forwarded;
             this.deadlineNanos = deadlineNanos;
+            mayJoinBatch = forwarded instanceof ForwardedCall.KeepAlive;
         }
 
         void send(long nowNanos) {
@@ -108,6 +123,8 @@ final class LeaseForwarder implements Loop {
             URI url = urls.getFirst();
             urls = urls.subList(1, urls.size());
             sent = leaderCalls;
+            sentUrl = Optional.of(url);
+            mayJoinBatch = false;
             sent.calls().incrementAndGet();
             services.calls().call(url, PeerRequest.post(forwarded.path(), LeaseEndpoint.PROTOBUF, forwarded.body()),
                     Duration.ofNanos(Math.min(deadlineNanos - nowNanos, MOST_ATTEMPT_NANOS)), this);
@@ -121,6 +138,9 @@ final class LeaseForwarder implements Loop {
         @Override
         public void accept(PeerAnswer answer) {
             sent.calls().decrementAndGet();
+            if (answer.header(RenewalBatch.OFFER).equals(RenewalBatch.VERSION)) {
+                sent.batchUrl().set(sentUrl);
+            }
             if (answer.status() == LeaseEndpoint.OK && isAnsweredBy(answer.body())) {
                 over();
             } else if (LeaseEndpoint.isLeaseNotFound(answer)) {
@@ -157,6 +177,61 @@ final class LeaseForwarder implements Loop {
         }
     }
 
+    /** Renewals in one call. Each one that the leader does not renew at once is then sent alone. */
+    private final class Batch implements Reply<PeerAnswer> {
+        private final List<Call> calls;
+        private final LeaderCalls sent = leaderCalls;
+
+        Batch(List<Call> calls) {
+            this.calls = calls;
+        }
+
+        void send(URI url, long nowNanos) {
+            long[] ids = new long[calls.size()];
+            long timeoutNanos = MOST_ATTEMPT_NANOS;
+            for (int at = 0; at < ids.length; at++) {
+                ids[at] = renewal(at).id();
+                timeoutNanos = Math.min(timeoutNanos, calls.get(at).deadlineNanos - nowNanos);
+            }
+            sent.batches().incrementAndGet();
+            services.calls().call(url, PeerRequest.post(RenewalBatch.PATH, RenewalBatch.CONTENT_TYPE, RenewalBatch.encode(ids)), Duration.ofNanos(timeoutNanos), this);
+        }
+
+        private ForwardedCall.KeepAlive renewal(int at) {
+            return (ForwardedCall.KeepAlive) calls.get(at).forwarded;
+        }
+
+        @Override
+        public void accept(PeerAnswer answer) {
+            RenewalBatch.decode(answer.body()).filter(ttls -> answer.status() == LeaseEndpoint.OK && ttls.length == calls.size())
+                    .ifPresentOrElse(this::finish, this::fail);
+        }
+
+        @Override
+        public void refuse(Refusal refusal) {
+            fail();
+        }
+
+        private void fail() {
+            sent.batchUrl().set(Optional.empty());
+            finish(new long[calls.size()]);
+        }
+
+        private void finish(long[] ttlsSeconds) {
+            sent.batches().decrementAndGet();
+            for (int at = 0; at < ttlsSeconds.length; at++) {
+                if (ttlsSeconds[at] > 0) {
+                    held.decrementAndGet();
+                    renewal(at).renewed(ttlsSeconds[at]);
+                } else {
+                    calls.get(at).mayJoinBatch = false;
+                    arrive(calls.get(at));
+                }
+            }
+            wake.run();
+        }
+    }
+
     /** Sets how to wake the loop. Called once, before the first call is forwarded. */
     void onWork(Runnable wakeLoop) {
         wake = wakeLoop;
@@ -190,29 +265,54 @@ final class LeaseForwarder implements Loop {
     public int step(long nowNanos) {
         int done = 0;
         for (Call call = arrived.poll(); call != null; call = arrived.poll()) {
-            (call.pausedUntilNanos == 0 ? ready : paused).add(call);
+            (call.mayJoinBatch ? renewals : call.pausedUntilNanos == 0 ? ready : paused).add(call);
             done++;
         }
         while (!paused.isEmpty() && nowNanos - paused.peek().pausedUntilNanos >= 0) {
             ready.add(paused.poll());
         }
         long leader = services.proposals().leader();
-        while (!ready.isEmpty() && hasPlace(leader)) {
-            begin(ready.poll(), leader, nowNanos);
+        if (leader != 0 && leader != leaderCalls.leader()) {
+            leaderCalls = new LeaderCalls(leader);
+        }
+        done += sendBatches(leader, nowNanos);
+        while (!ready.isEmpty() && (leader == 0 || !leaderCalls.isFull())) {
+            Call call = ready.poll();
+            if (goesToLeader(call, leader, nowNanos)) {
+                call.send(nowNanos);
+            }
             done++;
         }
-        lookAgainNanos = ready.isEmpty() ? NEVER : nowNanos + RETRY_NANOS;
+        lookAgainNanos = ready.isEmpty() && renewals.isEmpty() ? NEVER : nowNanos + RETRY_NANOS;
         return done;
     }
 
-    private boolean hasPlace(long leader) {
-        if (leader != 0 && leader != leaderCalls.leader()) {
-            leaderCalls = new LeaderCalls(leader, new AtomicInteger());
+    /** Without an offer of the leader, the renewals become single calls. Returns the number of renewals that were taken for batches. */
+    private int sendBatches(long leader, long nowNanos) {
+        Optional<URI> url = leader == 0 ? Optional.empty() : leaderCalls.batchUrl().get();
+        if (url.isEmpty()) {
+            ready.addAll(renewals);
+            renewals.clear();
+            return 0;
         }
-        return leader == 0 || !leaderCalls.isFull();
+        int before = renewals.size();
+        while (!renewals.isEmpty() && leaderCalls.batches().get() < MAX_BATCHES_IN_FLIGHT) {
+            List<Call> calls = new ArrayList<>();
+            while (!renewals.isEmpty() && calls.size() < RenewalBatch.MAX_LEASES) {
+                Call call = renewals.poll();
+                if (goesToLeader(call, leader, nowNanos)) {
+                    calls.add(call);
+                }
+            }
+            if (!calls.isEmpty()) {
+                new Batch(calls).send(url.get(), nowNanos);
+            }
+        }
+        return before - renewals.size();
     }
 
-    private void begin(Call call, long leader, long nowNanos) {
+    /** False if the call was refused, paused or repeated on this member instead. */
+    private boolean goesToLeader(Call call, long leader, long nowNanos) {
         if (nowNanos - call.deadlineNanos >= 0) {
             held.decrementAndGet();
             call.forwarded.reply().refuse(leader == 0 ? Refusals.NO_LEADER : Refusals.REQUEST_TIMED_OUT);
@@ -224,8 +324,9 @@ final class LeaseForwarder implements Loop {
         } else if (leader == services.proposals().header(0).getMemberId()) {
             repeatHere(call, nowNanos);
         } else {
-            call.send(nowNanos);
+            return true;
         }
+        return false;
     }
 
     /** The apply loop may learn a little later than this loop that the member leads. */
@@ -241,10 +342,10 @@ final class LeaseForwarder implements Loop {
     /** Called after the last step: waiting calls, and those that fail later, are repeated on this member. */
     void close() {
         closed = true;
-        arrived.addAll(ready);
-        arrived.addAll(paused);
-        ready.clear();
-        paused.clear();
+        for (Queue<Call> waiting : List.of(ready, renewals, paused)) {
+            arrived.addAll(waiting);
+            waiting.clear();
+        }
         sendAway();
     }
 
@@ -277,13 +378,17 @@ final class LeaseForwarder implements Loop {
                 if (response.getID() != id) {
                     return false;
                 }
-                reply.accept(response.toBuilder().setHeader(header).build());
+                renewed(response.getTTL());
                 return true;
+            }
+
+            void renewed(long ttlSeconds) {
+                reply.accept(LeaseKeepAliveResponse.newBuilder().setHeader(header).setID(id).setTTL(ttlSeconds).build());
             }
 
             @Override
             public void leaseNotFound() {
-                reply.accept(LeaseKeepAliveResponse.newBuilder().setHeader(header).setID(id).build());
+                renewed(0);
             }
         }
 

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -262,7 +263,7 @@ class LeaseForwarderTest {
         leader.pass(Duration.ofMillis(500));
         assertEquals(PeerAnswer.of(200, "application/protobuf", bytes("0a140a001087a4ccf6b8c0a89d55183b203c2a026c6b")),
                 leader.asked(post("/leases/internal", "0a0c0887a4ccf6b8c0a89d551001")).answer());
-        assertEquals(PeerAnswer.of(200, "application/protobuf", bytes("1087a4ccf6b8c0a89d55183c")),
+        assertEquals(new PeerAnswer(200, Map.of("Content-Type", "application/protobuf", "X-Tenon-Renewals", "1"), bytes("1087a4ccf6b8c0a89d55183c")),
                 leader.asked(post("/leases", "0887a4ccf6b8c0a89d55")).answer());
         assertEquals(PeerAnswer.text(404, "lease not found"), leader.asked(post("/leases", "08b960")).answer());
         assertEquals(PeerAnswer.text(404, "lease not found"), leader.asked(post("/leases/internal", "0a0308b960")).answer());
