@@ -12,6 +12,7 @@ import io.tenon.servers.CommandResult;
 import io.tenon.servers.ServerAddresses;
 import io.tenon.servers.ServerProcess;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -110,7 +111,7 @@ class NewBundleIT {
 
     /** The fake Vault has one version with a constant key, and one whose key changes. */
     private void checkKeyProvider() throws IOException {
-        HttpServer vault = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0, "/v1/secret/data/tenon", exchange -> {
+        HttpServer vault = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/v1/secret/data/tenon", exchange -> {
             long key = exchange.getRequestURI().getQuery().equals("version=1") ? 1 : System.nanoTime();
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write("{\"data\": {\"data\": {\"key\": \"%064x\"}}}".formatted(key).getBytes(UTF_8));

@@ -200,7 +200,8 @@ class AddedEngineSwapTest {
             AtomicLong left = new AtomicLong(call);
             String text = swapTo(before(_ -> {
                 if (member.parts.generations().engineId().equals("mvstore") && left.decrementAndGet() == 0) {
-                    phases.add(swaps.progress().orElseThrow().phase());
+                    // The first calls belong to the opening of the store, before the swap has a phase.
+                    swaps.progress().map(progress -> progress.phase()).filter(SwapPhase::isUnderWay).ifPresent(phases::add);
                     fault.run();
                 }
             }));
@@ -263,7 +264,7 @@ class AddedEngineSwapTest {
         CompletableFuture<Void> hangs = new CompletableFuture<>();
         CompletableFuture<Boolean> cancelled = hangs.thenApplyAsync(_ -> swaps.end("cancelled"));
         swaps.beginTrial(before(_ -> {
-            if (swaps.progress().orElseThrow().phase() == SwapPhase.COPYING) {
+            if (swaps.progress().filter(progress -> progress.phase() == SwapPhase.COPYING).isPresent()) {
                 hangs.complete(null);
                 release.join();
             }
