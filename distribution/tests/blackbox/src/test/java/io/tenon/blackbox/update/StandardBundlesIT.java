@@ -38,7 +38,7 @@ class StandardBundlesIT {
             image.deploy("user.jar", OutsideBundle.build(folder, NAMES.stream().map(StandardBundlesIT::jar).toList(), "standard-user"));
             server.awaitPrinted(WORKS);
             image.deploy("webconsole.jar", Files.readAllBytes(jar("webconsole")));
-            server.awaitPrinted("it needs the package jakarta.servlet");
+            server.awaitPrinted("it needs the packages jakarta.servlet, ");
             assertUnharmed(server);
         }
         try (TenonServer server = TenonServer.startFrom(image.home(), folder.resolve("a.etcd"))) {
