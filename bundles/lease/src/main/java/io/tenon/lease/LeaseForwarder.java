@@ -45,7 +45,7 @@ final class LeaseForwarder implements Loop {
     static final int MOST_HELD = 65_536;
     /** Calls that are in flight to the leader at once. */
     static final int MOST_IN_FLIGHT = 256;
-    /** With more, a batch would have fewer renewals. With one, a lost connection would delay all. */
+    /** With more, a batch would have fewer renewals. If they stay unanswered for {@link #RETRY_NANOS}, further renewals are sent singly. */
     static final int MAX_BATCHES_IN_FLIGHT = 2;
     static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     /** About an election timeout: a leader that does not answer for this long may be deposed. Each forwarded call may be sent twice. */
@@ -63,6 +63,8 @@ final class LeaseForwarder implements Loop {
     private final ArrayDeque<Call> paused = new ArrayDeque<>();
     /** Owned by the loop. */
     private LeaderCalls leaderCalls = new LeaderCalls(0);
+    /** Owned by the loop. */
+    private long lastBatchNanos;
     /** Owned by the loop: when waiting calls check for another leader; {@link #NEVER} while none wait. */
     private long lookAgainNanos = NEVER;
     private volatile Runnable wake = () -> { };
@@ -114,7 +116,7 @@ final class LeaseForwarder implements Loop {
 
         void send(long nowNanos) {
             if (urls.isEmpty() || sent != leaderCalls) {
-                urls = services.book().page().member(leaderCalls.leader()).map(PeerAddress::urls).orElse(List.of());
+                urls = urlsOf(leaderCalls.leader());
             }
             if (urls.isEmpty()) {
                 pause(nowNanos);
@@ -128,6 +130,11 @@ final class LeaseForwarder implements Loop {
             sent.calls().incrementAndGet();
             services.calls().call(url, PeerRequest.post(forwarded.path(), LeaseEndpoint.PROTOBUF, forwarded.body()),
                     Duration.ofNanos(Math.min(deadlineNanos - nowNanos, MOST_ATTEMPT_NANOS)), this);
+        }
+
+        void goOnWith(LeaderCalls leader, List<URI> untried) {
+            sent = leader;
+            urls = untried;
         }
 
         void pause(long nowNanos) {
@@ -180,13 +187,15 @@ final class LeaseForwarder implements Loop {
     /** Renewals in one call. Each one that the leader does not renew at once is then sent alone. */
     private final class Batch implements Reply<PeerAnswer> {
         private final List<Call> calls;
+        private final URI url;
         private final LeaderCalls sent = leaderCalls;
 
-        Batch(List<Call> calls) {
+        Batch(List<Call> calls, URI url) {
             this.calls = calls;
+            this.url = url;
         }
 
-        void send(URI url, long nowNanos) {
+        void send(long nowNanos) {
             long[] ids = new long[calls.size()];
             long timeoutNanos = MOST_ATTEMPT_NANOS;
             for (int at = 0; at < ids.length; at++) {
@@ -214,6 +223,8 @@ final class LeaseForwarder implements Loop {
 
         private void fail() {
             sent.batchUrl().set(Optional.empty());
+            List<URI> others = urlsOf(sent.leader()).stream().filter(other -> !other.equals(url)).toList();
+            calls.forEach(call -> call.goOnWith(sent, others));
             finish(new long[calls.size()]);
         }
 
@@ -230,6 +241,10 @@ final class LeaseForwarder implements Loop {
             }
             wake.run();
         }
+    }
+
+    private List<URI> urlsOf(long member) {
+        return services.book().page().member(member).map(PeerAddress::urls).orElse(List.of());
     }
 
     /** Sets how to wake the loop. Called once, before the first call is forwarded. */
@@ -287,10 +302,10 @@ final class LeaseForwarder implements Loop {
         return done;
     }
 
-    /** Without an offer of the leader, the renewals become single calls. Returns the number of renewals that were taken for batches. */
+    /** Without an offer, or behind slow batches, the renewals become single calls. Returns the number of renewals that were taken for batches. */
     private int sendBatches(long leader, long nowNanos) {
         Optional<URI> url = leader == 0 ? Optional.empty() : leaderCalls.batchUrl().get();
-        if (url.isEmpty()) {
+        if (url.isEmpty() || leaderCalls.batches().get() >= MAX_BATCHES_IN_FLIGHT && nowNanos - lastBatchNanos >= RETRY_NANOS) {
             ready.addAll(renewals);
             renewals.clear();
             return 0;
@@ -305,7 +320,8 @@ final class LeaseForwarder implements Loop {
                 }
             }
             if (!calls.isEmpty()) {
-                new Batch(calls).send(url.get(), nowNanos);
+                lastBatchNanos = nowNanos;
+                new Batch(calls, url.get()).send(nowNanos);
             }
         }
         return before - renewals.size();

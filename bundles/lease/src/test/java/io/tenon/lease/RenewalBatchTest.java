@@ -131,4 +131,25 @@ class RenewalBatchTest {
         assertEquals(ManualPeers.NEXT, call.base());
         assertEquals("/leases", call.request().path());
     }
+
+    @Test
+    void stalledBatchesDelayLaterRenewalsOnlyBriefly() {
+        for (int batch = 0; batch < LeaseForwarder.MAX_BATCHES_IN_FLIGHT; batch++) {
+            follower.keepAlive(7);
+            sendOne();
+        }
+        RecordedReply<LeaseKeepAliveResponse> later = follower.keepAlive(8);
+        follower.pass(Duration.ofNanos(LeaseForwarder.RETRY_NANOS));
+        assertEquals(List.of("/leases"), exchange());
+        assertEquals(20, later.answer().getTTL());
+    }
+
+    @Test
+    void renewalsOfAFailedBatchTryTheNextUrl() {
+        follower.keepAlive(7);
+        SentCall batch = sendOne();
+        assertEquals(ManualPeers.FIRST, batch.base());
+        batch.reply().refuse(Refusal.unknown("timed out"));
+        assertEquals(ManualPeers.SECOND, sendOne().base());
+    }
 }

@@ -94,8 +94,8 @@ class OversizedRequestsIT {
         private static final List<String> CALLS = List.of("KV/Txn", "KV/Put", "KV/Range", "Watch/Watch", "Lease/LeaseKeepAlive", "Auth/RoleGrantPermission",
                 "Cluster/MemberAdd", "Lease/LeaseGrant");
         private static final List<String> JSON_PATHS = List.of("/v3/kv/txn", "/v3/kv/put", "/v3/auth/role/grant", "/v3/watch", "/v3/cluster/member/add");
-        private static final List<String> PEER_PATHS = List.of("/raft", "/raft/snapshot", "/members", "/leases", "/leases/internal", "/version",
-                "/members/hashkv");
+        private static final List<String> PEER_PATHS = List.of("/raft", "/raft/snapshot", "/members", "/leases", "/leases/internal", "/tenon/renewals",
+                "/version", "/members/hashkv");
         private static final List<String> PROBES = List.of("/metrics", "/health", "/readyz", "/nothing");
 
         private final Ports ports;
