@@ -2,7 +2,6 @@ package io.tenon.listener;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,7 +11,6 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
@@ -32,7 +30,6 @@ import io.tenon.spi.http.ClientKeys;
 import io.tenon.wire.etcdserverpb.RangeRequest;
 import io.tenon.wire.etcdserverpb.RangeResponse;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -135,21 +132,6 @@ class AddedServiceTest extends ClientPortsFixture {
             var _ = ClientCalls.futureUnaryCall(channel.newCall(BytesServiceClient.ECHO, CallOptions.DEFAULT), new byte[1]);
             return waiting.size() >= 3;
         });
-    }
-
-    @Test
-    void blockedStreamOfAnswersCountsAgainstLimit() throws Exception {
-        serve(ServerServiceDefinition.builder("test.Bytes").addMethod(LIST, ServerCalls.asyncServerStreamingCall((_, answers) -> {
-            arrived.complete(null);
-            released.join();
-            answers.onCompleted();
-        })));
-        Iterator<byte[]> blocked = ClientCalls.blockingServerStreamingCall(channel, LIST, CallOptions.DEFAULT, new byte[1]);
-        arrived.get();
-        Iterator<byte[]> next = ClientCalls.blockingServerStreamingCall(channel, LIST, CallOptions.DEFAULT, new byte[1]);
-        assertEquals(Status.Code.RESOURCE_EXHAUSTED, assertThrows(StatusRuntimeException.class, next::hasNext).getStatus().getCode());
-        released.complete(null);
-        assertFalse(blocked.hasNext());
     }
 
     @Test

@@ -74,7 +74,7 @@ public final class AddedService implements ServerInterceptor {
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (needsPermit(call) && !permits.tryAcquire()) {
+        if (isUnary(call) && !permits.tryAcquire()) {
             limits.refused().increment();
             call.close(statusOf(TOO_MANY_REQUESTS), new Metadata());
             return new ServerCall.Listener<>() {
@@ -83,11 +83,6 @@ public final class AddedService implements ServerInterceptor {
         var added = new AddedCall<>(call, headers);
         added.submit(() -> added.service = next.startCall(added, headers));
         return added.new Events();
-    }
-
-    /** A call with one request counts until its method has returned. It may stay open for longer, as a long poll or a stream of answers does. */
-    private static boolean needsPermit(ServerCall<?, ?> call) {
-        return call.getMethodDescriptor().getType().clientSendsOneMessage();
     }
 
     private static boolean isUnary(ServerCall<?, ?> call) {
@@ -135,7 +130,7 @@ public final class AddedService implements ServerInterceptor {
         private Listener<Q> service = new Listener<>() {
         };
         private boolean hasFailed;
-        private boolean hasPermit = needsPermit(this);
+        private boolean hasPermit = isUnary(this);
 
         AddedCall(ServerCall<Q, A> call, Metadata headers) {
             super(call);
@@ -287,6 +282,7 @@ public final class AddedService implements ServerInterceptor {
             });
         }
 
+        /** A unary call counts until its method has returned. It may stay open for longer, as a long poll does. */
         private void releasePermit() {
             if (hasPermit) {
                 hasPermit = false;
