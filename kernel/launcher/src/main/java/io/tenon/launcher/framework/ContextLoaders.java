@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleReference;
@@ -102,7 +103,8 @@ final class ContextLoaders implements WeavingHook, SynchronousBundleListener {
         }
         Thread[] threads = new Thread[2 * root.activeCount()];
         for (Thread thread : Arrays.asList(threads).subList(0, root.enumerate(threads))) {
-            if (thread.getContextClassLoader() instanceof BundleReference loader && bundle.equals(loader.getBundle())) {
+            if (Stream.iterate(thread.getContextClassLoader(), Objects::nonNull, ClassLoader::getParent)
+                    .anyMatch(loader -> loader instanceof BundleReference own && bundle.equals(own.getBundle()))) {
                 thread.setContextClassLoader(ContextLoaders.class.getClassLoader());
             }
         }

@@ -266,6 +266,17 @@ class ContextLoadersTest {
     }
 
     @Test
+    void threadKeepsAChildLoaderOnlyUntilUpdate() throws Exception {
+        Bundle bundle = start(ADDED);
+        try (var pool = (ExecutorService) ask(bundle, "pool"); var child = new URLClassLoader(new URL[0], loaderOf(bundle))) {
+            Thread thread = pool.submit(Thread::currentThread).get();
+            thread.setContextClassLoader(child);
+            bundle.update(jar());
+            assertNotSame(child, thread.getContextClassLoader());
+        }
+    }
+
+    @Test
     void eachVersionHasItsDriverAndOldOneIsCollected() throws Exception {
         Bundle bundle = start(ADDED);
         var old = new WeakReference<>(loaderOf(bundle));
