@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 
 /** Reads a snapshot, or a folder of them. Of a file that precedes an intact one of the same cluster, only a few pages are read, and it is counted. Used once. */
 final class SnapshotSurvey {
-    private static final Pattern SCHEDULED = Pattern.compile(".*-(\\d{8}T\\d{6}Z)\\.db");
+    private static final Pattern SCHEDULED = Pattern.compile("(.*)-(\\d{8}T\\d{6}Z)\\.db");
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
     /** Clients may have seen the revision of a damaged file, so the raise counts it. A higher one than this is taken for the damage itself. */
     private static final long MAX_UNCHECKED_REVISION = 1L << 48;
@@ -68,8 +68,9 @@ final class SnapshotSurvey {
         }
     }
 
-    private static boolean isScheduled(Path file) {
-        return SCHEDULED.matcher(file.getFileName().toString()).matches();
+    /** The member in the name of a scheduled snapshot. */
+    private static Optional<String> memberOf(Path file) {
+        return Optional.of(SCHEDULED.matcher(file.getFileName().toString())).filter(Matcher::matches).map(name -> name.group(1));
     }
 
     /** A copy keeps the name of a scheduled snapshot, but not always its time of modification. */
@@ -77,7 +78,7 @@ final class SnapshotSurvey {
         Matcher name = SCHEDULED.matcher(file.getFileName().toString());
         Instant modified = Instant.ofEpochMilli(file.toFile().lastModified());
         try {
-            return name.matches() ? TIME.parse(name.group(1), Instant::from) : modified;
+            return name.matches() ? TIME.parse(name.group(2), Instant::from) : modified;
         } catch (DateTimeParseException noTime) {
             return modified;
         }
@@ -101,7 +102,9 @@ final class SnapshotSurvey {
             return;
         } catch (IOException unreadable) {
             // After a change of the backup's key, the older files must not hold up a recovery. Only the names of one schedule prove which are older.
-            boolean hasSuccessor = isScheduled(file) && newest.stream().anyMatch(later -> isScheduled(later.snapshot.path()));
+            // A member that has lost its disk continues the schedule with an empty state.
+            boolean hasSuccessor = memberOf(file).isPresent()
+                    && newest.stream().anyMatch(later -> memberOf(later.snapshot.path()).equals(memberOf(file)) && later.state.contents().revision() > 1);
             Optional<Instant> time = Optional.of(timeOf(file)).filter(_ -> hasSuccessor && unreadable.getCause() instanceof MissingKeyException);
             failed.add(Source.without(file.toString(), Kind.SNAPSHOT, Status.UNREADABLE, Workspace.reason(unreadable))
                     .reaching(new Reach(OptionalLong.empty(), 0, 0, time)));

@@ -85,6 +85,13 @@ class EncryptedSnapshotTest {
     }
 
     @Test
+    void forgottenKeyIsNoReasonToTakeAnotherMembersLaterFile() throws IOException {
+        Files.copy(plain, encrypted.resolveSibling("other-20260601T120000Z.db"));
+        UtilResult result = UtilResult.of("recover", encrypted.getParent());
+        assertTrue(result.err().contains(encrypted + " cannot be read, and may have a newer state"), result::toString);
+    }
+
+    @Test
     void changedByteIsDamage() throws IOException {
         byte[] bytes = Files.readAllBytes(encrypted);
         bytes[bytes.length / 2] ^= 1;
