@@ -76,7 +76,7 @@ class BundleFaultsIT {
         calls = new RawCalls(server.endpoint(), TIMEOUT);
         http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         server.awaitPrinted("serving the console");
-        Await.value("a diag without warnings", BundleFaultsIT::diag, "nothing is missing\n"::equals);
+        Await.value("a diag without other warnings", BundleFaultsIT::diag, BundleFaultsIT::hasOnlyTheBackupsWarning);
         assertTrue(calls.unary(PUT, STORED_REQUEST).isOk());
         // The leader sends heartbeats to this learner, which the bundle's transport drops.
         var learner = MemberAddRequest.newBuilder().setIsLearner(true).addPeerURLs(url(FreePorts.next())).build();
@@ -117,6 +117,11 @@ class BundleFaultsIT {
         String page = get(server.port(), "/metrics").join().body();
         assertTrue(page.contains("\netcd_server_has_leader "), page);
         return page;
+    }
+
+    /** The bundle's target is never reachable. */
+    private static boolean hasOnlyTheBackupsWarning(String diag) {
+        return diag.matches("Warning: cannot upload changes to the backup: .*\n");
     }
 
     private static String diag() {
@@ -295,7 +300,7 @@ class BundleFaultsIT {
         correctMistakes();
         put.end();
         assertEquals(200, peer.join().statusCode());
-        Await.value("the end of the warnings", BundleFaultsIT::diag, "nothing is missing\n"::equals);
+        Await.value("the end of the warnings", BundleFaultsIT::diag, BundleFaultsIT::hasOnlyTheBackupsWarning);
         Await.value("a put", () -> use("filter"), "OK"::equals);
         assertLoggedAndCounted("blocked_thread");
         assertLoggedAndCounted("leaked_thread");
