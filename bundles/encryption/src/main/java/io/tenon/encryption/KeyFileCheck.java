@@ -27,7 +27,8 @@ public final class KeyFileCheck implements FlagCheck {
 
     private static String keysOfDirectory(NodeConfig config) {
         try {
-            return KeyRecord.read(config.dataDirectory().resolve("member/tenon")).describe().map("; the data directory is encrypted with "::concat).orElse("");
+            return KeyRecord.read(config.dataDirectory().resolve("member/tenon")).describe()
+                    .map(keys -> "; the data directory is encrypted with " + keys + ", so put that file back, or give its new place in the flag").orElse("");
         } catch (IOException unreadable) {
             return "; " + unreadable.getMessage();
         }

@@ -62,7 +62,6 @@ public final class ServerMain {
     static final String EXIT_CODE = "tenon.exit.code";
     /** Set when the node has stopped because its cluster or its peers have this version, and not the one that the node followed. */
     private static final String CLUSTER_VERSION = "tenon.cluster.version";
-    private static final String KEPT_HINT = "; the value is a kept choice, which this command resets: tenon util choices";
     /** Set when an applicant has stopped to become the recovered member in this directory. */
     private static final String RECOVERED = "tenon.recovered.directory";
     /** Set by {@code bin/tenon} when it was started as {@code etcd}. */
@@ -115,7 +114,13 @@ public final class ServerMain {
             Optional<Path> directory = StartupAction.dataDirectory(arguments, System.getenv());
             Optional<Plan.Inputs> inputs = directory.isPresent() ? Optional.of(image.inputs(directory.get())) : Optional.empty();
             InstalledFlags bundles = inputs.isPresent() ? InstalledFlags.declare(image.home(), Plan.jars(inputs.get())) : InstalledFlags.declare(image.home());
-            StartupAction checked = invocation(arguments, StoredVersions::of).checkedBy(bundles);
+            StartupAction asked = invocation(arguments, StoredVersions::of);
+            StartupAction checked = asked.checkedBy(bundles);
+            if (checked instanceof StartupAction.Refuse && asked instanceof StartupAction.Start start && inputs.isPresent()
+                    && passes(bundles, withChoices(start.config(), new LateFlags(arguments, System.getenv()), inputs.get()))) {
+                // Only the values that count have to be usable. A choice may add a missing flag, or replace the name of a removed file.
+                checked = asked;
+            }
             if (checked instanceof StartupAction.Start start && start.versionFixedBy().isEmpty() && System.getenv(CompatChoice.CLUSTER_VERSION) == null
                     && !DataDirectorySetup.hasLog(start.config())) {
                 checked = start.asFirstStart(ServerMain::lookup, data -> invocation(arguments, data).checkedBy(bundles));
@@ -125,6 +130,23 @@ public final class ServerMain {
             log(new LogLine(Severity.FATAL, "cannot start").with("error", e.getMessage()));
             return 1;
         }
+    }
+
+    private static NodeConfig withChoices(NodeConfig config, LateFlags flags, Plan.Inputs inputs) {
+        return inputs.stored().all().isEmpty() ? config : new ChosenFlags(config.flags(), flags.given()).with(inputs.stored()).config();
+    }
+
+    private static boolean passes(InstalledFlags bundles, NodeConfig config) {
+        try {
+            bundles.check(config);
+            return true;
+        } catch (BadFlagException | IOException refused) {
+            return false;
+        }
+    }
+
+    private static String keptHint(NodeConfig config) {
+        return ". The value is a kept choice. To list or reset the choices, run: tenon util choices --data-dir " + config.dataDirectory();
     }
 
     private static StartupAction invocation(List<String> arguments, StoredVersions.VersionSource data) {
@@ -198,7 +220,7 @@ public final class ServerMain {
         try {
             Plan.Inputs inputs = read.isPresent() ? read.get() : Image.current().inputs(config.dataDirectory());
             var lateFlags = new LateFlags(arguments, System.getenv());
-            NodeConfig kept = inputs.stored().all().isEmpty() ? config : new ChosenFlags(config.flags(), lateFlags.given()).with(inputs.stored()).config();
+            NodeConfig kept = withChoices(config, lateFlags, inputs);
             openLog(LogChoice.of(kept.flags()), config);
             start.notices().forEach(ServerMain::log);
             Image.current().ignoredFiles().forEach(ServerMain::log);
@@ -270,7 +292,7 @@ public final class ServerMain {
         try {
             bundles.check(kept);
         } catch (BadFlagException refused) {
-            throw new IOException(refused.getMessage() + KEPT_HINT, refused);
+            throw new IOException(refused.getMessage() + keptHint(kept), refused);
         }
     }
 
@@ -278,7 +300,7 @@ public final class ServerMain {
         try {
             LoggingSetup.apply(log);
         } catch (IOException unusable) {
-            throw log.equals(LogChoice.of(configured.flags())) ? unusable : new IOException(unusable.getMessage() + KEPT_HINT, unusable);
+            throw log.equals(LogChoice.of(configured.flags())) ? unusable : new IOException(unusable.getMessage() + keptHint(configured), unusable);
         }
     }
 

@@ -87,9 +87,9 @@ class ScheduledSnapshotsIT {
             server.awaitPrinted(SAVED);
             Etcdctl.ok(server.endpoint(), "put", "/app/a", "planted");
             server.shell().run("backup save").ok();
-            assertTrue(server.shell().run(encryption).err().contains("Also set --tenon-backup-key-file"));
+            assertTrue(server.shell().run(encryption).output().contains("Also set --tenon-backup-key-file"));
             String both = encryption + " tenon-backup-key-file=" + backupKey;
-            assertTrue(server.shell().run(both).err().contains(backupKey + " does not exist"));
+            assertTrue(server.shell().run(both).output().contains(backupKey + " does not exist"));
 
             Files.writeString(backupKey, "2".repeat(64));
             server.shell().run(both).ok();

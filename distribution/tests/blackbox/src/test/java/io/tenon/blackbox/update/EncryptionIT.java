@@ -103,6 +103,19 @@ class EncryptionIT {
     }
 
     /** Writes each secret once more. The deleted ones are then in the recycle bin. */
+    @Test
+    void startDoesNotNeedTheFileOfAFlagThatAChoiceHasReplaced() throws Exception {
+        KeyFile first = KeyFile.create(folder.resolve("first.key"));
+        server = TenonServer.start(folder.resolve("data"), "--" + KeyFile.FLAG + "=" + first.path());
+        KeyFile second = KeyFile.create(folder.resolve("second.key"));
+        setKey(second.path().toString());
+        second.awaitComplete(server.shell());
+        Files.delete(first.path());
+        server.kill();
+        server.start();
+        assertTrue(storage("encryption").contains("second.key"));
+    }
+
     private void plant() throws Exception {
         plantings++;
         try (EtcdClient client = new EtcdClient(server); V2Client v2 = new V2Client(server.endpoint())) {
