@@ -75,6 +75,7 @@ record CommandError(String text, int exitCode, boolean isOfArguments) {
             case UnmatchedArgumentException unknown ->
                     "unknown command \"" + unknown.getUnmatched().getFirst() + "\" for \"" + unknown.getCommandLine().getCommandSpec().qualifiedName() + "\"";
             case UncheckedIOException failure -> text(failure.getCause());
+            case Error error -> error + (error.getCause() == null ? "" : ", caused by " + error.getCause());
             case Throwable other when other.getMessage() == null -> other.getClass().getSimpleName();
             case Throwable other -> other.getMessage();
         };

@@ -97,7 +97,8 @@ public final class Util extends CommandGroup {
             // Again, because a setting reaches only the commands that a parser has at that time.
             configure(line).setOut(streams.out()).setErr(streams.err());
             return added.runWithOwnArguments(arguments).orElseGet(() -> line.execute(arguments.toArray(String[]::new)));
-        } catch (IOException | RuntimeException failed) {
+        } catch (IOException | RuntimeException | Error failed) {
+            // An error of an added bundle must end the process too, which the threads of its framework would keep alive.
             return tell(streams.err(), CommandError.of(failed));
         }
     }

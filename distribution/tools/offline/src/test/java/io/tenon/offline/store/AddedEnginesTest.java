@@ -88,6 +88,9 @@ class AddedEnginesTest {
                 throw new EngineException("db is not writable", failed);
             }
             String fault = System.getProperty(FAULT, "");
+            if (fault.equals("error")) {
+                throw new ExceptionInInitializerError(new IllegalStateException("a package is not open"));
+            }
             EngineSession session = new MemoryEngine().open(folder.resolve(fault.equals("unsaved") ? "rows" + System.nanoTime() : "rows"), options);
             if (fault.equals("closed")) {
                 session.close();
@@ -305,6 +308,13 @@ class AddedEnginesTest {
         restoreInto(ACTIVATOR);
         System.setProperty(FAULT, "closed");
         assertRefused(recover(), "the storage engine my-own fails");
+    }
+
+    @Test
+    void errorOfAnEngineEndsTheCommandWithItsCause() throws IOException {
+        restoreInto(ACTIVATOR);
+        System.setProperty(FAULT, "error");
+        assertRefused(UtilResult.of("hashkv", data), "a package is not open");
     }
 
     @Test
