@@ -186,7 +186,8 @@ final class ContinuousBackup implements AutoCloseable {
         List<String> plain = driver.timelines().stream().filter(name -> name.keyId().isEmpty()).map(Timeline.Name::toString).toList();
         return plain.stream().findFirst().filter(_ -> keys.current().isPresent()).map(first -> new Problem(Problem.Kind.CONFIGURATION,
                 "plain timelines in " + settings.url(), "the store is encrypted, but these timelines of the backup are not: " + first
-                + (plain.size() > 1 ? " and " + (plain.size() - 1) + " more" : "") + ". When you no longer need their states, remove each with: "
+                + (plain.size() > 1 ? " and " + (plain.size() - 1) + " more" : "") + ". When you no longer need their states, and a day after their last write, "
+                + "remove each with: "
                 + "tenon util backup remove '" + settings.url() + "' --timeline " + first + " --yes. The member notices that within an hour, or at 'backup save'"));
     }
 

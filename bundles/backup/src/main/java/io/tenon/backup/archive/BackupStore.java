@@ -123,7 +123,7 @@ public final class BackupStore implements Closeable {
         if (name.keyId().equals(keyId())) {
             return new ObjectCodec(key);
         }
-        throw new IOException("the timeline " + name + (name.keyId().isEmpty() ? " is not encrypted; leave out the key file"
+        throw new IOException("the timeline " + name + (name.keyId().isEmpty() ? " is not encrypted; to read this one, leave out the key file"
                 : key.isEmpty() ? " is encrypted; give its key with --key-file" : " is encrypted with another key than that of the key file, " + keyId()));
     }
 

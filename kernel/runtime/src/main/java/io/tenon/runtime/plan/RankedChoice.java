@@ -54,7 +54,7 @@ public record RankedChoice(Choice choice, Standing standing, String cause) {
     public ChoiceStatus status() {
         String value = switch (choice.kind()) {
             case STATE -> choice.value().equals(RunState.RUNNING.name()) ? "start" : "stop";
-            case SETTING -> FlagTable.find(choice.subject()).isPresent() ? Secrets.shown(choice.subject(), choice.value()) : "(hidden: an unknown flag)";
+            case SETTING -> FlagTable.find(choice.subject()).isPresent() ? Secrets.shown(choice.subject(), choice.value()) : "(hidden, because it may be secret)";
             case UPDATE, DEPLOYED, PROVIDER, REJECTED -> choice.fact(Fact.VERSION);
         };
         return new ChoiceStatus(choice.shownSubject().orElseThrow(), value, choice.scope(), choice.author(), standing, note());

@@ -43,8 +43,8 @@ record PlanReport(List<PlannedBundle> bundles, List<DeployedFile> files, List<Pr
                 .map(RankedChoice::choice).forEach(choice -> conflicts.computeIfPresent((choice.kind() == Choices.Kind.SETTING ? "--" : "") + choice.subject(),
                         (_, text) -> text + "; make the choice again, or remove it with '" + RankedChoice.resetCommand(choice) + "'"));
         KeyFlags.scheme(KeyFlags.source(state.flags.lasting().config())).filter(_ -> next.bundles().values().stream().noneMatch(PlanReport::mayProvideKeys))
-                .ifPresent(scheme -> conflicts.put("provider of keys", "the next start will wait for the provider of keys for " + scheme
-                        + "; deploy and start its bundle with --keep or by a rollout"));
+                .ifPresent(scheme -> conflicts.put("provider of keys", "each start waits for the provider of keys for " + scheme
+                        + "; put its jar into deploy/, or deploy it with --keep or by a rollout"));
         executor.blocked().forEach((bundle, reason) -> conflicts.put("change of " + bundle, reason));
         state.inventory.problem().ifPresent(problem -> conflicts.put("deploy", "deploy folder is not used, running bundles stay: " + problem));
         next.errors().forEach(error -> conflicts.merge("next start", "the next start will fail: " + error, (first, _) -> first + "; " + error));
