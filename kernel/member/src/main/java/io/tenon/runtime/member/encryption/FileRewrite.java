@@ -167,7 +167,7 @@ final class FileRewrite {
         if (Files.isDirectory(audit, LinkOption.NOFOLLOW_LINKS)) {
             found.add(audit);
         }
-        // The bundle backup encrypts its own scheduled snapshots, but only while it runs and has a key. etcd may have left received databases.
+        // Scheduled snapshots are encrypted by their bundle, but only while it runs and has a key. etcd may have left received databases.
         for (Path folder : Stream.of(data.root().resolve("snapshots"), data.snap()).filter(Files::isDirectory).toList()) {
             try (var entries = Files.newDirectoryStream(folder, "{*.db,*.db.part,db.tmp.*}")) {
                 for (Path file : entries) {
