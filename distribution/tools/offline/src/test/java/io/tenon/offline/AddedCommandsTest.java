@@ -14,8 +14,6 @@ import io.tenon.spi.command.CommandCall;
 import io.tenon.spi.command.OfflineCommand;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,11 +101,7 @@ class AddedCommandsTest {
     }
 
     private UtilResult util(String... words) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int exit = Util.run(home, List.of(words),
-                new AddedCommands.Streams(InputStream.nullInputStream(), new PrintWriter(out, true), new PrintWriter(err, true)));
-        return new UtilResult(exit, out.toString().strip(), err.toString().strip());
+        return UtilResult.inInstallation(home, words);
     }
 
     private void assertRunsWithWarning(String jar, String warning) {

@@ -1,7 +1,10 @@
 package io.tenon.offline;
 
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine;
 
@@ -10,6 +13,15 @@ public record UtilResult(int exit, String out, String err) {
 
     public static UtilResult of(Object... arguments) {
         return run(Util.line(), arguments);
+    }
+
+    /** As the process runs it, with the commands of bundles. */
+    public static UtilResult inInstallation(Path home, String... words) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int exit = Util.run(home, List.of(words),
+                new AddedCommands.Streams(InputStream.nullInputStream(), new PrintWriter(out, true), new PrintWriter(err, true)));
+        return new UtilResult(exit, out.toString().strip(), err.toString().strip());
     }
 
     /** Runs commands one after the other with one parser, whose construction takes longer than a short command. picocli resets the options each time. */

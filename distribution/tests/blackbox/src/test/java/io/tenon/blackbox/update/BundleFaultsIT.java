@@ -173,8 +173,7 @@ class BundleFaultsIT {
         for (String mistake : List.of("command-exception", "command-error")) {
             plant(mistake);
             String output = server.shell().runAll(List.of("faulty:command", "diag")).output();
-            assertTrue(output.contains("planted " + mistake)
-                    && Pattern.compile("nothing is missing|Warning: the bundle faulty").matcher(output).find(), output);
+            assertTrue(output.contains("planted " + mistake) && output.contains("Warning: cannot upload changes to the backup"), output);
             assertEquals(mistake.equals("command-error"), output.contains("(in the bundle faulty)"), output);
             correctMistakes();
         }

@@ -314,7 +314,7 @@ class AddedEnginesTest {
     void errorOfAnEngineEndsTheCommandWithItsCause() throws IOException {
         restoreInto(ACTIVATOR);
         System.setProperty(FAULT, "error");
-        assertRefused(UtilResult.of("hashkv", data), "a package is not open");
+        assertRefused(UtilResult.inInstallation(home, "hashkv", data.toString()), "a package is not open");
     }
 
     @Test
