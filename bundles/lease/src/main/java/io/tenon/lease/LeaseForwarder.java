@@ -305,9 +305,16 @@ final class LeaseForwarder implements Loop {
     /** Without an offer, or behind slow batches, the renewals become single calls. Returns the number of renewals that were taken for batches. */
     private int sendBatches(long leader, long nowNanos) {
         Optional<URI> url = leader == 0 ? Optional.empty() : leaderCalls.batchUrl().get();
-        if (url.isEmpty() || leaderCalls.batches().get() >= MAX_BATCHES_IN_FLIGHT && nowNanos - lastBatchNanos >= RETRY_NANOS) {
+        if (url.isEmpty()) {
             ready.addAll(renewals);
             renewals.clear();
+            return 0;
+        }
+        if (leaderCalls.batches().get() >= MAX_BATCHES_IN_FLIGHT && nowNanos - lastBatchNanos >= RETRY_NANOS) {
+            // Only those that can be sent now. For the others, the next batch may be the faster way.
+            while (!renewals.isEmpty() && ready.size() + leaderCalls.calls().get() < MOST_IN_FLIGHT) {
+                ready.add(renewals.poll());
+            }
             return 0;
         }
         int before = renewals.size();

@@ -152,4 +152,13 @@ class RenewalBatchTest {
         batch.reply().refuse(Refusal.unknown("timed out"));
         assertEquals(ManualPeers.SECOND, sendOne().base());
     }
+
+    @Test
+    void backlogBehindSlowBatchesStillGoesInBatches() {
+        List<RecordedReply<LeaseKeepAliveResponse>> replies = Stream.generate(() -> follower.keepAlive(7)).limit(4L * RenewalBatch.MAX_LEASES).toList();
+        follower.forward();
+        follower.pass(Duration.ofNanos(LeaseForwarder.RETRY_NANOS));
+        assertEquals(LeaseForwarder.MOST_IN_FLIGHT, exchange().stream().filter("/leases"::equals).count());
+        assertTrue(replies.stream().allMatch(RecordedReply::done));
+    }
 }
