@@ -114,16 +114,10 @@ public final class ServerMain {
             Optional<Path> directory = StartupAction.dataDirectory(arguments, System.getenv());
             Optional<Plan.Inputs> inputs = directory.isPresent() ? Optional.of(image.inputs(directory.get())) : Optional.empty();
             InstalledFlags bundles = inputs.isPresent() ? InstalledFlags.declare(image.home(), Plan.jars(inputs.get())) : InstalledFlags.declare(image.home());
-            StartupAction asked = invocation(arguments, StoredVersions::of);
-            StartupAction checked = asked.checkedBy(bundles);
-            if (checked instanceof StartupAction.Refuse && asked instanceof StartupAction.Start start && inputs.isPresent()
-                    && passes(bundles, withChoices(start.config(), new LateFlags(arguments, System.getenv()), inputs.get()))) {
-                // Only the values that count have to be usable. A choice may add a missing flag, or replace the name of a removed file.
-                checked = asked;
-            }
+            StartupAction checked = checked(invocation(arguments, StoredVersions::of), arguments, bundles);
             if (checked instanceof StartupAction.Start start && start.versionFixedBy().isEmpty() && System.getenv(CompatChoice.CLUSTER_VERSION) == null
                     && !DataDirectorySetup.hasLog(start.config())) {
-                checked = start.asFirstStart(ServerMain::lookup, data -> invocation(arguments, data).checkedBy(bundles));
+                checked = start.asFirstStart(ServerMain::lookup, data -> checked(invocation(arguments, data), arguments, bundles));
             }
             return answer(checked, start -> run(start, arguments, bundles, inputs.filter(_ -> directory.equals(Optional.of(start.config().dataDirectory())))));
         } catch (IOException e) {
@@ -136,17 +130,26 @@ public final class ServerMain {
         return inputs.stored().all().isEmpty() ? config : new ChosenFlags(config.flags(), flags.given()).with(inputs.stored()).config();
     }
 
-    private static boolean passes(InstalledFlags bundles, NodeConfig config) {
+    /** Only the values that count have to be usable. A choice may add a missing flag, or replace the name of a removed file. */
+    private static StartupAction checked(StartupAction asked, List<String> arguments, InstalledFlags bundles) {
+        StartupAction checked = asked.checkedBy(bundles);
+        if (!(asked instanceof StartupAction.Start start && checked instanceof StartupAction.Refuse)) {
+            return checked;
+        }
         try {
-            bundles.check(config);
-            return true;
-        } catch (BadFlagException | IOException refused) {
-            return false;
+            NodeConfig kept = withChoices(start.config(), new LateFlags(arguments, System.getenv()), Image.current().inputs(start.config().dataDirectory()));
+            if (kept.flags().equals(start.config().flags())) {
+                return checked;
+            }
+            checkKept(bundles, kept);
+            return asked;
+        } catch (IOException refused) {
+            return new StartupAction.Refuse(start.notices(), start.placement().apply(LogLine.unverified(refused.getMessage())));
         }
     }
 
     private static String keptHint(NodeConfig config) {
-        return ". The value is a kept choice. To list or reset the choices, run: tenon util choices --data-dir " + config.dataDirectory();
+        return ". The value may come from a kept choice. To list or reset those, run: tenon util choices --data-dir " + config.dataDirectory();
     }
 
     private static StartupAction invocation(List<String> arguments, StoredVersions.VersionSource data) {
