@@ -102,9 +102,9 @@ final class SnapshotSurvey {
             return;
         } catch (IOException unreadable) {
             // After a change of the backup's key, the older files must not hold up a recovery. Only the names of one schedule prove which are older.
-            // A member that has lost its disk continues the schedule with an empty state.
-            boolean hasSuccessor = memberOf(file).isPresent()
-                    && newest.stream().anyMatch(later -> memberOf(later.snapshot.path()).equals(memberOf(file)) && later.state.contents().revision() > 1);
+            // A member that has lost its disk continues the schedule with an empty state, and a plain file does not show that a key was given.
+            boolean hasSuccessor = memberOf(file).isPresent() && newest.stream().anyMatch(later -> later.snapshot.content().isEncrypted()
+                    && memberOf(later.snapshot.path()).equals(memberOf(file)) && later.state.contents().revision() > 1);
             Optional<Instant> time = Optional.of(timeOf(file)).filter(_ -> hasSuccessor && unreadable.getCause() instanceof MissingKeyException);
             failed.add(Source.without(file.toString(), Kind.SNAPSHOT, Status.UNREADABLE, Workspace.reason(unreadable))
                     .reaching(new Reach(OptionalLong.empty(), 0, 0, time)));

@@ -85,8 +85,8 @@ class EncryptedSnapshotTest {
     }
 
     @Test
-    void forgottenKeyIsNoReasonToTakeAnotherMembersLaterFile() throws IOException {
-        Files.copy(plain, encrypted.resolveSibling("other-20260601T120000Z.db"));
+    void forgottenKeyIsNoReasonToTakeALaterPlainFile() throws IOException {
+        Files.copy(plain, encrypted.resolveSibling("m-20260601T120000Z.db"));
         UtilResult result = UtilResult.of("recover", encrypted.getParent());
         assertTrue(result.err().contains(encrypted + " cannot be read, and may have a newer state"), result::toString);
     }
