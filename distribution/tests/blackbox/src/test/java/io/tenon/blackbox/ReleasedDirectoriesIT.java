@@ -132,7 +132,11 @@ class ReleasedDirectoriesIT {
         server.shell().run("rollout set quota-backend-bytes=4GiB tenon-protect=/other/ max-txn-ops=300 enable-v2=false" + RolloutCluster.NOW).ok();
         server.shell().run("rollout set snapshot-count=6000 --member choices" + RolloutCluster.NOW).ok();
         // For some seconds after a stop, a path waits for the next version of its bundle.
-        Await.until("the end of the v2 API", () -> http.send(V2Client.Call.get("/v2/keys/")).status() == 404);
+        Await.until("the end of the v2 API", () -> {
+            int status = http.send(V2Client.Call.get("/v2/keys/")).status();
+            assertTrue(status == 503 || status == 404, "status " + status);
+            return status == 404;
+        });
         assertEquals(List.of("4294967296", "/other/", "6000", "200"),
                 Stream.of("quota-backend-bytes", "tenon-protect", "snapshot-count", "max-txn-ops").map(flag -> setting(server, flag)).toList());
         server.shell().run("choices reset max-txn-ops").ok();

@@ -12,6 +12,7 @@ import io.tenon.blackbox.TenonServer;
 import io.tenon.blackbox.TenonUtil;
 import io.tenon.harness.AwaitStart;
 import io.tenon.servers.Await;
+import io.tenon.servers.CommandResult;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -87,9 +88,9 @@ class ScheduledSnapshotsIT {
             server.awaitPrinted(SAVED);
             Etcdctl.ok(server.endpoint(), "put", "/app/a", "planted");
             server.shell().run("backup save").ok();
-            assertTrue(server.shell().run(encryption).output().contains("Also set --tenon-backup-key-file"));
+            assertRefused(server.shell().run(encryption), "Also set --tenon-backup-key-file");
             String both = encryption + " tenon-backup-key-file=" + backupKey;
-            assertTrue(server.shell().run(both).output().contains(backupKey + " does not exist"));
+            assertRefused(server.shell().run(both), backupKey + " does not exist");
 
             Files.writeString(backupKey, "2".repeat(64));
             server.shell().run(both).ok();
@@ -118,5 +119,9 @@ class ScheduledSnapshotsIT {
             server.stop();
         }
         assertEquals(List.of(good), snapshots(saved));
+    }
+
+    private static void assertRefused(CommandResult result, String reason) {
+        assertTrue(result.exitCode() == 1 && result.output().contains(reason), result::output);
     }
 }

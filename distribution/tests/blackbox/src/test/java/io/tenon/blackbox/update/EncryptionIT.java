@@ -102,7 +102,6 @@ class EncryptionIT {
         assertEquals(DELETED_VALUE, undeleted());
     }
 
-    /** Writes each secret once more. The deleted ones are then in the recycle bin. */
     @Test
     void startDoesNotNeedTheFileOfAFlagThatAChoiceHasReplaced() throws Exception {
         KeyFile first = KeyFile.create(folder.resolve("first.key"));
@@ -116,6 +115,7 @@ class EncryptionIT {
         assertTrue(storage("encryption").contains("second.key"));
     }
 
+    /** Writes each secret once more. The deleted ones are then in the recycle bin. */
     private void plant() throws Exception {
         plantings++;
         try (EtcdClient client = new EtcdClient(server); V2Client v2 = new V2Client(server.endpoint())) {
