@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.api.config.BundleFlags;
 import io.tenon.api.config.DeclaredFlags;
 import io.tenon.api.config.FlagTable;
-import io.tenon.offline.added.AddedCommands;
 import io.tenon.spi.command.CommandArgument;
 import io.tenon.spi.command.CommandCall;
 import io.tenon.spi.command.OfflineCommand;

@@ -1,5 +1,6 @@
 package io.tenon.offline;
 
+import io.tenon.offline.added.AddedCommands;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
