@@ -81,11 +81,6 @@ public final class HostDialer implements Closeable {
         }
     }
 
-    /** True if the first of these addresses of a host is the only one, or has lately won. Does not block. */
-    public static boolean prefersFirst(String host, List<InetAddress> addresses, int port) {
-        return addresses.size() == 1 || winner(host, port).equals(Optional.of(addresses.getFirst()));
-    }
-
     /**
      * Looks the host up and connects. Blocks.
      *

@@ -168,13 +168,6 @@ public final class Tls {
         return client.orElseGet(() -> OfSystem.CONTEXT);
     }
 
-    /** The versions and cipher suites for a client that makes its own connections with {@link #clientContext}. */
-    public SSLParameters clientParameters() {
-        SSLParameters parameters = clientContext().getDefaultSSLParameters();
-        protocols.apply(parameters);
-        return parameters;
-    }
-
     /** Does the TLS handshake over an open connection, and checks the identity of the server. Blocks for a bounded time. */
     public Socket wrap(Socket socket, String host, int port) throws IOException {
         SSLSocket secured = (SSLSocket) clientContext().getSocketFactory().createSocket(socket, host, port, true);

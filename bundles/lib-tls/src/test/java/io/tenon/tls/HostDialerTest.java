@@ -34,7 +34,6 @@ class HostDialerTest {
     void secondAddressServesIfTheFirstRefuses() throws IOException {
         try (var _ = new ServerSocket(port, 5, SECOND); var dialer = new HostDialer()) {
             assertEquals(SECOND, dialer.connect(LoopbackNames.TWO, port, NEVER).getInetAddress());
-            assertFalse(HostDialer.prefersFirst(LoopbackNames.TWO, List.of(LoopbackNames.FIRST, SECOND), port));
         }
     }
 
@@ -58,7 +57,6 @@ class HostDialerTest {
         }
         try (var _ = new ServerSocket(port, 5, LoopbackNames.FIRST)) {
             assertEquals(LoopbackNames.FIRST, HostDialer.reachable(LoopbackNames.TWO, port, NEVER).getAddress());
-            assertTrue(HostDialer.prefersFirst(LoopbackNames.TWO, List.of(LoopbackNames.FIRST, SECOND), port));
         }
     }
 

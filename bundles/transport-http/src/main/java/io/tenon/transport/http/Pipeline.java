@@ -4,7 +4,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.tenon.api.Reply;
 import io.tenon.api.consensus.Message;
 import io.tenon.api.consensus.MessageType;
-import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerMessages;
 import io.tenon.spi.transport.PeerRequest;
 import java.net.URI;
@@ -14,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,8 +24,6 @@ final class Pipeline {
     /** Messages that wait, as in etcd; proposals not counted. */
     static final int MOST_WAITING = 64;
     private static final Duration LIMIT = Duration.ofSeconds(5);
-    /** A few messages bridge the moment until a stream is back. Loading the JDK's client for them would delay the stream's messages by 200 ms. */
-    private static final int MAX_DIRECT_MESSAGES = 32;
     private static final int DELIVERED = 204;
     private static final Logger LOG = LoggerFactory.getLogger(Pipeline.class);
 
@@ -40,8 +36,6 @@ final class Pipeline {
     private volatile String lastFailure = "";
     /** Owned by the sending thread. */
     private boolean wasProposal;
-    /** Messages that were delivered since a stream last took over. */
-    private final AtomicLong delivered = new AtomicLong();
 
     Pipeline(PeerTarget to, PeerServices parts) {
         this.to = to;
@@ -91,10 +85,8 @@ final class Pipeline {
         URI url = to.urls().pick();
         var request = new PeerRequest("POST", PATH, "", headers(),
                 UnsafeByteOperations.unsafeWrap(PeerMessages.encode(message, parts.identity().compat())));
-        PeerCalls calls = delivered.get() < MAX_DIRECT_MESSAGES ? parts.calls()::callDirectly : parts.calls();
-        calls.call(url, request, LIMIT, Reply.of(answer -> {
+        parts.calls().call(url, request, LIMIT, Reply.of(answer -> {
             if (answer.status() == DELIVERED) {
-                delivered.incrementAndGet();
                 lastFailure = "";
                 to.traffic().sent(request.body().size());
             } else {
@@ -126,7 +118,6 @@ final class Pipeline {
 
     /** Moves the waiting messages to a stream, which carries all later ones. */
     void moveTo(OutgoingStream stream) {
-        delivered.set(0);
         // Proposals first, while the queue has space for all of them: consensus repeats other messages that are left out.
         for (Optional<Message> next = nextProposal(); next.isPresent(); next = nextProposal()) {
             stream.offer(next.get());

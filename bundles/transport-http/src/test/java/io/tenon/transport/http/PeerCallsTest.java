@@ -102,7 +102,7 @@ class PeerCallsTest {
     void answerWithoutContentEndsBeforeItsConnection() throws Exception {
         try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Integer> status = new CompletableFuture<>();
-            member.calls().callDirectly(URI.create("http://127.0.0.1:" + peer.getLocalPort()), PeerRequest.post("/raft", "text/plain", ByteString.EMPTY), LIMIT,
+            member.calls().call(URI.create("http://127.0.0.1:" + peer.getLocalPort()), PeerRequest.post("/raft", "text/plain", ByteString.EMPTY), LIMIT,
                     Reply.of(answer -> status.complete(answer.status()), _ -> status.complete(0)));
             try (Socket connection = peer.accept()) {
                 connection.getOutputStream().write("HTTP/1.1 204 No Content\r\n\r\n".getBytes(StandardCharsets.US_ASCII));

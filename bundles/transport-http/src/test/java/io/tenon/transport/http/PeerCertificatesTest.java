@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import io.tenon.servers.LocalAuthority;
 import io.tenon.servers.LocalAuthority.Issued;
 import io.tenon.spi.transport.PeerAddress;
@@ -145,8 +144,6 @@ class PeerCertificatesTest {
         }
         try (HttpCalls calls = HttpCalls.of(tls, TestNetwork.CONNECT_LIMIT)) {
             assertEquals(stream, PeerCallsTest.call(calls, url, PeerRequest.get(RaftHandler.PROBING)).join().status() == 200);
-            // Unlike a first GET, a POST uses the JDK's client.
-            assertEquals(stream, PeerCallsTest.call(calls, url, PeerRequest.post("/none", "text/plain", ByteString.EMPTY)).join().status() == 404);
         }
         return stream;
     }

@@ -169,7 +169,7 @@ class PeerTlsTest {
 
     /** A new JVM on a busy machine needs seconds for its first handshake, and may fail its first attempt. The peer stays connected after its answer. */
     @Test
-    void getWaitsForHandshakeUntilItsUrlHasAnswered() throws Exception {
+    void callWaitsForSlowHandshake() throws Exception {
         Tls tls = Tls.of(settings("member", MUTUAL));
         Duration dialTimeout = Duration.ofMillis(200);
         try (HttpCalls calls = HttpCalls.of(tls, dialTimeout);
@@ -181,9 +181,7 @@ class PeerTlsTest {
             assertWaitsForHandshake(PeerCallsTest.call(calls, url, PeerRequest.get("/members")), peer, dialTimeout);
 
             // The peer has restarted, and is slow again.
-            assertEquals(0, PeerCallsTest.call(calls, url, PeerRequest.get("/members")).get().status());
-            CompletableFuture<PeerAnswer> answer = PeerCallsTest.call(calls, url, PeerRequest.get("/members"));
-            assertThrows(TimeoutException.class, () -> answer.get(dialTimeout.multipliedBy(5).toMillis(), TimeUnit.MILLISECONDS));
+            assertWaitsForHandshake(PeerCallsTest.call(calls, url, PeerRequest.get("/members")), peer, dialTimeout);
         }
     }
 

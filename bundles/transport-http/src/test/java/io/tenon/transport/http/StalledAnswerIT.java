@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The test is the peer, and has to begin its answer before the timeout of the call expires in real time. */
 class StalledAnswerIT {
 
-    /** The timeout of the JDK's client ends with the head of an answer. The first call makes the connection, so that the second one has time for its head. */
+    /** The first call makes the connection, so that the second one has time for its head. */
     @Test
     void callOverTlsEndsIfTheBodyOfItsAnswerStalls(@TempDir Path folder) throws Exception {
         Tls tls = Tls.of(new TlsFlags(Flags.parse(Map.of("peer-auto-tls", "true")).flags(), folder).ofPeers(List.of("127.0.0.1")));
@@ -40,7 +40,6 @@ class StalledAnswerIT {
                 HttpCalls calls = HttpCalls.of(tls, Duration.ofMillis(TIMEOUT_MILLIS))) {
             port.setSoTimeout(TIMEOUT_MILLIS);
             URI url = URI.create("https://127.0.0.1:" + port.getLocalPort());
-            // A first GET would do without the JDK's client.
             PeerRequest request = PeerRequest.post("/leases", "text/plain", ByteString.EMPTY);
             calls.call(url, request, Duration.ofMillis(TIMEOUT_MILLIS), into(results));
             try (Socket connection = port.accept()) {

@@ -136,7 +136,9 @@ public final class HttpClusterLookup implements ClusterLookup {
                 if (threads.isShutdown()) {
                     throw new IOException("the answer is no longer needed");
                 }
-                PeerAnswer answer = HttpCalls.ask(dialer.connect(host, base), PeerRequest.get(path), readTimeout);
+                PeerHttpConnection connection = dialer.connect(host, base);
+                connection.readLimit(readTimeout);
+                PeerAnswer answer = connection.exchange(PeerRequest.get(path));
                 if (answer.status() != OK) {
                     throw new IOException(path + " has status " + answer.status());
                 }

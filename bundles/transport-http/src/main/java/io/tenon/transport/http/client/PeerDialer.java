@@ -54,11 +54,15 @@ public record PeerDialer(Tls tls, Duration connectLimit, PeerTimeouts timeouts, 
 
     /** A dialer for {@link #connect} with this URL; closing it ends all calls that wait for the connection. */
     public HostDialer newDialer(URI url) {
-        return new HostDialer(SocketFile.of(url).isPresent() ? UnixDomainSocket::new : PeerDialer::newTcpSocket);
+        return new HostDialer(SocketFile.of(url).isPresent() ? UnixDomainSocket::new : () -> withOptions(new Socket()));
     }
 
-    private static Socket newTcpSocket() throws IOException {
-        Socket socket = new Socket();
+    /** As {@link #newDialer}, for a connection that can be checked without blocking. Reads with a timeout would take more system calls on it. */
+    HostDialer newChannelDialer(URI url) {
+        return new HostDialer(SocketFile.of(url).isPresent() ? UnixDomainSocket::new : () -> withOptions(SocketChannel.open().socket()));
+    }
+
+    private static Socket withOptions(Socket socket) throws IOException {
         socket.setTcpNoDelay(true);
         socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
         setIfSupported(socket);
@@ -76,12 +80,16 @@ public record PeerDialer(Tls tls, Duration connectLimit, PeerTimeouts timeouts, 
 
     /** Connects, with a TLS handshake if the URL says {@code https} or {@code unixs}. Blocks for a bounded time. */
     public PeerHttpConnection connect(HostDialer dialer, URI url) throws IOException {
+        return connect(dialer, url, PeerHttpConnection.STREAM_BUFFER_BYTES);
+    }
+
+    PeerHttpConnection connect(HostDialer dialer, URI url, int bufferBytes) throws IOException {
         try {
             Optional<SocketFile> file = SocketFile.of(url);
             UrlAddress name = UrlAddress.of(url).or(() -> file.map(_ -> THIS_MACHINE)).orElseThrow(() -> new ConnectException("no host and port in " + url));
             Socket socket = file.isPresent() ? connect(dialer, file.get()) : dialer.connect(name.host(), name.port(), connectLimit);
             Socket secured = ClientPortChoice.isEncrypted(url) ? tls.wrap(socket, name.host(), name.port()) : socket;
-            return new PeerHttpConnection(secured, Optional.ofNullable(url.getRawAuthority()).orElse(THIS_MACHINE.host()));
+            return new PeerHttpConnection(secured, Optional.ofNullable(url.getRawAuthority()).orElse(THIS_MACHINE.host()), bufferBytes);
         } catch (IOException | RuntimeException e) {
             dialer.close();
             throw e;
@@ -199,6 +207,11 @@ public record PeerDialer(Tls tls, Duration connectLimit, PeerTimeouts timeouts, 
                     UnixDomainSocket.this.close();
                 }
             };
+        }
+
+        @Override
+        public SocketChannel getChannel() {
+            return channel;
         }
 
         @Override

@@ -1,7 +1,8 @@
 package io.tenon.transport.http.client;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tenon.spi.transport.PeerAnswer;
+import io.tenon.spi.transport.PeerRequest;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -12,17 +13,26 @@ import java.io.OutputStream;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
- * One request and its answer over a connection of its own. The calling thread reads the socket itself.
+ * A connection of HTTP/1.1 to a peer: for a stream, or for small requests one after another. The calling thread reads the socket itself.
  */
 public final class PeerHttpConnection implements Closeable {
-    private static final int BUFFER_BYTES = 64 << 10;
+    static final int STREAM_BUFFER_BYTES = 64 << 10;
+    /** The longest answer that {@link #exchange} reads. */
+    private static final int MAX_ANSWER_BYTES = 64 << 20;
+    private static final int MAX_TRAILER_BYTES = 4 << 10;
+    private static final Set<Integer> STATUSES_WITHOUT_BODY = Set.of(204, 304);
     /** Limit of the text that is read of a refusal. */
     private static final int MOST_TEXT_BYTES = 4 << 10;
 
@@ -30,12 +40,17 @@ public final class PeerHttpConnection implements Closeable {
     private final String authority;
     private final InputStream in;
     private final OutputStream out;
+    private boolean reusable;
 
     public PeerHttpConnection(Socket socket, String authority) throws IOException {
+        this(socket, authority, STREAM_BUFFER_BYTES);
+    }
+
+    PeerHttpConnection(Socket socket, String authority, int bufferBytes) throws IOException {
         this.socket = socket;
         this.authority = authority;
-        in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
-        out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES + 32);
+        in = new BufferedInputStream(socket.getInputStream(), bufferBytes);
+        out = new BufferedOutputStream(socket.getOutputStream(), bufferBytes + 32);
     }
 
     /** How long a read may wait for the next byte. */
@@ -45,17 +60,66 @@ public final class PeerHttpConnection implements Closeable {
 
     /** Sends a request without a body. */
     public void get(String path, SequencedMap<String, String> headers) throws IOException {
-        get(path, headers, ByteString.EMPTY);
+        writeHead("GET " + path, headers);
+        out.flush();
     }
 
-    /** Sends a GET with a body, as etcd's question for a hash is. */
-    void get(String path, SequencedMap<String, String> headers, ByteString body) throws IOException {
-        if (!body.isEmpty()) {
-            headers.put("Content-Length", Integer.toString(body.size()));
+    /** Sends a small request and reads its whole answer. Closing the socket aborts it. */
+    PeerAnswer exchange(PeerRequest request) throws IOException {
+        reusable = false;
+        Map<String, String> headers = new LinkedHashMap<>(request.headers());
+        if (!request.body().isEmpty() || !request.method().equals("GET")) {
+            headers.put("Content-Length", Integer.toString(request.body().size()));
         }
-        writeHead("GET " + path, headers);
-        body.writeTo(out);
+        writeHead(request.method() + " " + request.path() + (request.query().isEmpty() ? "" : "?" + request.query()), headers);
+        request.body().writeTo(out);
         out.flush();
+        ResponseHead head = readHead();
+        byte[] body = readBody(request, head);
+        reusable &= !head.header("Connection").equalsIgnoreCase("close");
+        Map<String, String> answered = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        answered.putAll(head.headers());
+        return new PeerAnswer(head.status(), answered, UnsafeByteOperations.unsafeWrap(body));
+    }
+
+    /** RFC 9112, section 6.3. A body without a length or chunks ends with the connection. */
+    private byte[] readBody(PeerRequest request, ResponseHead head) throws IOException {
+        if (STATUSES_WITHOUT_BODY.contains(head.status()) || request.method().equals("HEAD")) {
+            reusable = true;
+            return new byte[0];
+        }
+        InputStream source = body(head);
+        boolean chunked = source instanceof ChunkedInput;
+        OptionalLong length = chunked ? OptionalLong.empty() : head.contentLength();
+        byte[] body = source.readNBytes((int) Math.min(length.orElse(Long.MAX_VALUE), MAX_ANSWER_BYTES + 1L));
+        if (body.length > MAX_ANSWER_BYTES) {
+            throw new ProtocolException("the answer has more than " + MAX_ANSWER_BYTES + " bytes");
+        }
+        if (body.length < length.orElse(0)) {
+            throw new EOFException("the connection was closed within an answer");
+        }
+        // Peers send no trailer fields. A connection that has some is not used again.
+        reusable = chunked ? ResponseHead.readLine(in, MAX_TRAILER_BYTES).isEmpty() : length.isPresent();
+        return body;
+    }
+
+    /** True if another request may follow the last {@link #exchange}. */
+    boolean isReusable() {
+        return reusable;
+    }
+
+    /** False if the peer has closed the connection, or has sent bytes without a request. Does not block. Only for a socket with a channel. */
+    boolean isSilent() {
+        SocketChannel channel = socket.getChannel();
+        try {
+            boolean wasBlocking = channel.isBlocking();
+            channel.configureBlocking(false);
+            boolean silent = channel.read(ByteBuffer.allocate(1)) == 0;
+            channel.configureBlocking(wasBlocking);
+            return silent && in.available() == 0;
+        } catch (IOException reset) {
+            return false;
+        }
     }
 
     /** Asks for another protocol, and returns the head of the answer. After status 101, {@link #body} and {@link #write} carry that protocol. */
@@ -80,9 +144,17 @@ public final class PeerHttpConnection implements Closeable {
     }
 
     private void writeHead(String request, Map<String, String> headers) throws IOException {
-        StringBuilder head = new StringBuilder(request).append(" HTTP/1.1\r\nHost: ").append(authority).append("\r\n");
-        headers.forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
+        StringBuilder head = new StringBuilder(oneLine(request)).append(" HTTP/1.1\r\nHost: ").append(authority).append("\r\n");
+        headers.forEach((name, value) -> head.append(oneLine(name)).append(": ").append(oneLine(value)).append("\r\n"));
         out.write(head.append("\r\n").toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Added bundles choose paths and headers, perhaps from the text of their users. */
+    private static String oneLine(String text) {
+        if (text.indexOf('\r') >= 0 || text.indexOf('\n') >= 0) {
+            throw new IllegalArgumentException("a path or a header has a line break");
+        }
+        return text;
     }
 
     public ResponseHead readHead() throws IOException {

@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * The head of an HTTP/1.1 answer.
@@ -19,10 +21,21 @@ import java.util.TreeMap;
 public record ResponseHead(int status, Map<String, String> headers) {
     private static final int MOST_BYTES = 64 << 10;
     private static final int OK = 200;
+    private static final Pattern STATUS = Pattern.compile("[1-9][0-9]{2}");
+    private static final Pattern LENGTH = Pattern.compile("[0-9]{1,18}");
 
     /** The value of a header; empty when it is missing. */
     public String header(String name) {
         return headers.getOrDefault(name.toLowerCase(Locale.ROOT), "");
+    }
+
+    /** Empty without that header. */
+    OptionalLong contentLength() throws ProtocolException {
+        String length = header("Content-Length");
+        if (!length.isEmpty() && !LENGTH.matcher(length).matches()) {
+            throw new ProtocolException("the answer has an invalid Content-Length");
+        }
+        return length.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(length));
     }
 
     /** Reads the next head, and skips those of status 1xx. */
@@ -52,7 +65,7 @@ public record ResponseHead(int status, Map<String, String> headers) {
 
     private static int status(String line) throws ProtocolException {
         String[] parts = line.split(" ", 3);
-        if (parts.length < 2 || !parts[0].startsWith("HTTP/1.") || !parts[1].matches("[1-9][0-9]{2}")) {
+        if (parts.length < 2 || !parts[0].startsWith("HTTP/1.") || !STATUS.matcher(parts[1]).matches()) {
             throw new ProtocolException("not an answer of HTTP/1.1: " + line.substring(0, Math.min(line.length(), 40)));
         }
         return Integer.parseInt(parts[1]);
