@@ -24,6 +24,7 @@ import io.tenon.listener.grpc.IdleResetFilter;
 import io.tenon.listener.grpc.MessageSizeGuard;
 import io.tenon.listener.grpc.MetadataGuard;
 import io.tenon.listener.grpc.MetadataGuard.MetadataBudget;
+import io.tenon.listener.grpc.PingPacer;
 import io.tenon.listener.grpc.RepeatedResetFilter;
 import io.tenon.listener.grpc.RequestHeadGuard;
 import io.tenon.listener.grpc.RequestHeadGuard.StreamLimiter;
@@ -163,7 +164,7 @@ final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolN
             Http2RequestRouter.install(grpc, http, ctx.channel().attr(ListenAddress.KEY).get().services());
             ReadShare reads = ctx.channel().config().getRecvByteBufAllocator();
             return List.of(new MetadataGuard(metadata, reads::countFrame), new WholeFrames(WholeFrames.Format.HTTP_2, unsent), new IdleResetFilter(),
-                    new RepeatedResetFilter(), plaintext.newHandler(grpc), unsent.newCounter());
+                    new PingPacer(), new RepeatedResetFilter(), plaintext.newHandler(grpc), unsent.newCounter());
         }
 
         private List<ChannelHandler> http1(ChannelHandlerContext ctx) {
