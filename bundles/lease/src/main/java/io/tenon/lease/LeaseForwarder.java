@@ -174,7 +174,7 @@ final class LeaseForwarder implements Loop {
 
         private void over() {
             held.decrementAndGet();
-            wake.run();
+            wakeIfHeld();
         }
 
         /** The next URL is tried at once, the first again after a pause. */
@@ -239,6 +239,13 @@ final class LeaseForwarder implements Loop {
                     arrive(calls.get(at));
                 }
             }
+            wakeIfHeld();
+        }
+    }
+
+    /** A call to the leader has ended, and others may wait for its place. One that arrives later wakes the loop itself. */
+    private void wakeIfHeld() {
+        if (held.get() > 0) {
             wake.run();
         }
     }

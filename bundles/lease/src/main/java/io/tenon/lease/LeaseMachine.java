@@ -90,7 +90,7 @@ public final class LeaseMachine extends LeaseCalls implements StateMachine, Expi
                 new LeaseForwarder(new LeaseForwarder.Services(peers, peerBook, proposals, host::nowNanos))),
                 LeaseSettings.of(config, clock.orElse(ExpiryClock.REAL)));
         LoopHandle handle = host.attach(LoopRole.WATCH, "lease-forwarding", services.leaseForwarder());
-        services.leaseForwarder().onWork(handle::wake);
+        services.leaseForwarder().onWork(handle::wakeSoon);
         forwardingLoop = Optional.of(handle);
     }
 

@@ -40,7 +40,7 @@ final class CatchUp {
         LOG,
         /** On a worker: the log, and previous values. */
         LOG_AND_VALUES,
-        /** On a worker: the store, for a watcher that starts in the past. */
+        /** The store, for a watcher that starts in the past: on a worker, unless a few cached rows are all that it needs. */
         HISTORY,
         /** On a worker: the store, with the rows that a compaction has not removed yet. */
         RETAINED,
@@ -168,6 +168,12 @@ final class CatchUp {
         List<Watcher> group = take(source);
         if (group.isEmpty()) {
             return false;
+        }
+        Optional<PassOutcome> recent = source == Source.HISTORY && past.blockingTasks().shortReads().areFast() ? new HistoryPass(past, group).readRecent()
+                : Optional.empty();
+        if (recent.isPresent()) {
+            finish(recent.get());
+            return true;
         }
         Supplier<PassOutcome> pass = pass(source, group);
         passesOnWorkers++;

@@ -6,6 +6,7 @@ import io.tenon.api.RefusedException;
 import io.tenon.api.kv.KeyHistory;
 import io.tenon.api.kv.KeyHistory.Place;
 import io.tenon.api.watch.StoredEvents;
+import io.tenon.spi.storage.EngineClosedException;
 import io.tenon.watch.PassOutcome.Found;
 import io.tenon.watch.PrevKvLookup.UnreadValue;
 import io.tenon.watch.WatcherSpec.Trait;
@@ -132,6 +133,28 @@ final class HistoryPass {
     /** Reads history. Blocks, so only workers call it. */
     PassOutcome readHistory() {
         return readStore(past.history()::compactRevision, past.history()::read);
+    }
+
+    /**
+     * As {@link #readHistory}, for the loop. Empty if a worker has to read: the changes up to the newest revision are more than a small page, or the history
+     * has to be checked or waited for.
+     */
+    Optional<PassOutcome> readRecent() {
+        long from = firstCursor();
+        if (past.log().published() - from >= WatchLimits.MAX_RECENT_REVISIONS || members.stream().anyMatch(LateWatcher::wantsPrevious)) {
+            return Optional.empty();
+        }
+        KeyHistory.Page page;
+        try {
+            page = past.history().read(Place.of(from), WatchLimits.MOST_PASS_REVISIONS, WatchLimits.MAX_RECENT_BYTES);
+        } catch (RefusedException | EngineClosedException compactedOrAway) {
+            return Optional.empty();
+        }
+        if (page.current() < from || page.next().revision() <= page.current()) {
+            return Optional.empty();
+        }
+        members.forEach(index::add);
+        return Optional.of(matchFrom(page, past.history()::read));
     }
 
     /** As {@link #readHistory}, but a revision counts as compacted only when the removal of its rows has begun. */

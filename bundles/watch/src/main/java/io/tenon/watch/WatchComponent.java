@@ -58,7 +58,7 @@ public final class WatchComponent implements WatchEngine, EventPort, MetricSourc
         this.log = log;
         this.shard = shard;
         handle = loops.attach(LoopRole.WATCH, "watch", shard);
-        shard.onWork(handle::wake);
+        shard.onWork(handle::wakeSoon);
     }
 
     @Deactivate

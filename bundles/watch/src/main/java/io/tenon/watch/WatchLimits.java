@@ -35,6 +35,9 @@ final class WatchLimits {
     static final int MOST_PASS_REVISIONS = 1000;
     /** Bytes read in one pass; a revision that was begun is completed. */
     static final long MOST_PASS_BYTES = 1L << 20;
+    /** A watcher that starts fewer revisions ago is served on the loop, if they have fewer bytes. Two changes of threads would cost more than the read. */
+    static final int MAX_RECENT_REVISIONS = 256;
+    static final long MAX_RECENT_BYTES = 128L << 10;
     /** Events collected, of all watchers together, in one pass that is read on the loop; a revision that was begun is completed. */
     static final int MOST_PASS_EVENTS = 1 << 14;
     /** Memory for the events of one pass, or for the previous values of one revision. Further events of the revision are left in the store (ADR 100). */

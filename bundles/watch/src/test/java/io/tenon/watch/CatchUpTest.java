@@ -8,9 +8,11 @@ import io.tenon.api.watch.WatchReply;
 import io.tenon.api.watch.WatchReply.Kind;
 import io.tenon.watch.FakeKeyspace.Op;
 import io.tenon.wire.etcdserverpb.ResponseHeader;
+import io.tenon.wire.etcdserverpb.WatchCreateRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +49,35 @@ class CatchUpTest {
         world.put("old", "newest");
         world.settle();
         assertEquals(List.of(revisionNow()), revisions(sink.take()), "and goes along again");
+    }
+
+    /** Returns the revisions that a new watcher gets before a worker runs. It then gets the others. */
+    private int revisionsWithoutWorker(int revisionsAgo, UnaryOperator<WatchCreateRequest.Builder> more) {
+        world.workers.slowDisk(false);
+        world.create(stream, "k", request -> more.apply(request.setStartRevision(revisionNow() - revisionsAgo + 1)));
+        world.loops.stepUntilIdle();
+        List<Long> sent = new ArrayList<>(revisions(sink.take()));
+        int early = sent.size();
+        world.settle();
+        sent.addAll(revisions(sink.take()));
+        assertEquals(LongStream.rangeClosed(revisionNow() - revisionsAgo + 1, revisionNow()).boxed().toList(), sent);
+        return early;
+    }
+
+    @Test
+    void onlyFewSmallRevisionsAreReadOnTheLoop() {
+        for (int i = 0; i <= WatchLimits.MAX_RECENT_REVISIONS; i++) {
+            world.put("k", "v");
+        }
+        world.settle();
+        assertEquals(100, revisionsWithoutWorker(100, more -> more));
+        assertEquals(0, revisionsWithoutWorker(WatchLimits.MAX_RECENT_REVISIONS + 1, more -> more));
+        assertEquals(0, revisionsWithoutWorker(2, more -> more.setPrevKv(true)));
+        world.put("k", "x".repeat((int) WatchLimits.MAX_RECENT_BYTES));
+        world.put("k", "v");
+        world.settle();
+        sink.take();
+        assertEquals(0, revisionsWithoutWorker(2, more -> more));
     }
 
     @Test
