@@ -224,8 +224,8 @@ public final class RowPieces {
         ByteString encoded;
         try {
             encoded = encode(rows, lengths[piece] - Arrays.stream(rows).mapToInt(row -> row.length < OWN_PART_BYTES ? 0 : row.length).sum());
-        } catch (IOException impossible) {
-            throw new IllegalStateException("writing to memory failed", impossible);
+        } catch (IOException longer) {
+            throw new IllegalStateException("rows of " + lengths[piece] + " bytes are longer when they are read again", longer);
         }
         if (encoded.size() != lengths[piece]) {
             throw new IllegalStateException("rows of " + lengths[piece] + " bytes are " + encoded.size() + " when they are read again");
@@ -236,22 +236,21 @@ public final class RowPieces {
     /** Small rows share an array, large ones are parts of their own. */
     private ByteString encode(byte[][] rows, int sharedBytes) throws IOException {
         List<ByteString> parts = new ArrayList<>();
-        ByteString.Output shared = ByteString.newOutput(sharedBytes);
-        CodedOutputStream out = CodedOutputStream.newInstance(shared, Math.min(sharedBytes, OWN_PART_BYTES));
+        byte[] shared = new byte[sharedBytes];
+        CodedOutputStream out = CodedOutputStream.newInstance(shared);
+        int partStart = 0;
         for (byte[] row : rows) {
             out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
             out.writeUInt32NoTag(row.length);
             if (row.length < OWN_PART_BYTES) {
                 out.writeRawBytes(row);
             } else {
-                out.flush();
-                parts.add(shared.toByteString());
+                parts.add(UnsafeByteOperations.unsafeWrap(shared, partStart, out.getTotalBytesWritten() - partStart));
                 parts.add(UnsafeByteOperations.unsafeWrap(row));
-                shared.reset();
+                partStart = out.getTotalBytesWritten();
             }
         }
-        out.flush();
-        parts.add(shared.toByteString());
+        parts.add(UnsafeByteOperations.unsafeWrap(shared, partStart, out.getTotalBytesWritten() - partStart));
         return ByteString.copyFrom(parts);
     }
 }
