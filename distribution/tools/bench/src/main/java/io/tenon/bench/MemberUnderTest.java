@@ -97,6 +97,11 @@ final class MemberUnderTest extends ServerProcess {
         return Files.exists(file) ? Files.readAllLines(file) : List.of();
     }
 
+    /** True if it runs in a JVM, which has then begun the log of its collector. */
+    boolean isJvm() {
+        return Files.exists(data.resolveSibling(name + ".gc"));
+    }
+
     /** Size of its files without the log. */
     long storeBytes() throws IOException {
         try (Stream<Path> files = Files.walk(data)) {

@@ -2,7 +2,6 @@ package io.tenon.bench;
 
 import io.tenon.bench.ClusterUnderTest.NamedCommand;
 import io.tenon.servers.ChildProcess;
-import io.tenon.servers.CommandResult;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -14,7 +13,6 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -61,7 +59,9 @@ final class ReportCommand implements Callable<Integer> {
     private static final Section LINKS = new Section("Links between members", """
             Three members with TLS get what kube-apiserver has written for 50 different workloads. Relays between the members
             count the bytes, and limit each link in each direction.""", "kubernetes --workloads 50 --rounds %1$d");
-    private static final String BY_ETCD = "By etcd's own benchmark";
+    private static final Section BY_ETCD = new Section("Loads of etcd's benchmark", """
+            Three warm members with TLS share the machine with etcd's own client. CPU is that of all members, for each request
+            or watcher.""", "benchmark --rounds %1$d");
 
     @Option(names = "--server", required = true, paramLabel = "NAME=COMMAND",
             description = "first the server to measure, then the baselines. The last one should be etcd 3.5")
@@ -84,7 +84,7 @@ final class ReportCommand implements Callable<Integer> {
             + "bin, has kube-apiserver, kube-controller-manager and kube-scheduler")
     private Optional<Path> kubernetes = Optional.empty();
 
-    @Option(names = "--etcd-benchmark", paramLabel = "SCRIPT", description = "adds a section by etcd's own load generator: distribution/tools/bench/etcd-benchmark")
+    @Option(names = "--etcd-benchmark", paramLabel = "PROGRAM", description = "adds a section with etcd's tools/benchmark as the client")
     private Optional<Path> etcdBenchmark = Optional.empty();
 
     /** @param command a format string for the number of rounds; the servers are added to it */
@@ -98,16 +98,11 @@ final class ReportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         FiguresPage page = only.isEmpty() || Files.notExists(output) ? new FiguresPage(head()) : FiguresPage.parse(Files.readString(output));
-        List<Section> usual = Stream.of(SECTIONS.stream(), apiServer().stream().map(_ -> API_SERVER), kubernetes.stream().map(_ -> LINKS))
-                .flatMap(sections -> sections).toList();
+        List<Section> usual = Stream.of(etcdBenchmark.stream().map(_ -> BY_ETCD), SECTIONS.stream(), apiServer().stream().map(_ -> API_SERVER),
+                kubernetes.stream().map(_ -> LINKS)).flatMap(sections -> sections).toList();
         List<Section> chosen = only.isEmpty() ? usual : named(usual);
         // The head of a page that is kept may name another day, machine or baseline.
         String measured = only.isEmpty() ? "" : "\n\nMeasured on " + LocalDate.now(ZoneOffset.UTC) + ": " + machine() + "." + baselines();
-        if (etcdBenchmark.isPresent() && BY_ETCD.contains(only)) {
-            page.put(BY_ETCD, "`distribution/tools/bench/etcd-benchmark`" + measured + "\n\nOne member, after a round that warms it up.\n\n"
-                    + tableByEtcd(etcdBenchmark.get()));
-            Files.writeString(output, page.text());
-        }
         for (int at = 0; at < chosen.size(); at++) {
             Section section = chosen.get(at);
             System.err.printf("%n%s (%d of %d)%n", section.title, at + 1, chosen.size());
@@ -124,7 +119,7 @@ final class ReportCommand implements Callable<Integer> {
         List<Section> all = Stream.concat(usual.stream(), LARGE_SECTIONS.stream()).toList();
         List<Section> named = all.stream().filter(section -> section.title.equals(only)).findFirst().map(List::of)
                 .orElseGet(() -> usual.stream().filter(section -> section.title.contains(only)).toList());
-        if (named.isEmpty() && !(etcdBenchmark.isPresent() && BY_ETCD.contains(only))) {
+        if (named.isEmpty()) {
             throw new IllegalArgumentException("--only matches none of the sections: " + String.join("; ", all.stream().map(Section::title).toList()));
         }
         return named;
@@ -132,7 +127,7 @@ final class ReportCommand implements Callable<Integer> {
 
     /** The command lines of all sections, without the servers. */
     static List<String> lines(int rounds) {
-        return Stream.of(SECTIONS, LARGE_SECTIONS, List.of(API_SERVER, LINKS)).flatMap(List::stream).map(one -> one.line(rounds)).toList();
+        return Stream.of(SECTIONS, LARGE_SECTIONS, List.of(BY_ETCD, API_SERVER, LINKS)).flatMap(List::stream).map(one -> one.line(rounds)).toList();
     }
 
     private Optional<Path> apiServer() {
@@ -175,6 +170,8 @@ final class ReportCommand implements Callable<Integer> {
         servers.forEach(server -> words.addAll(List.of("--server", server)));
         if (words.getFirst().equals("kubernetes")) {
             words.add("--kube-apiserver=" + apiServer().orElseThrow());
+        } else if (section.equals(BY_ETCD)) {
+            words.add("--program=" + etcdBenchmark.orElseThrow());
         }
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream before = System.out;
@@ -189,13 +186,6 @@ final class ReportCommand implements Callable<Integer> {
             throw new IOException("tenon-bench " + section.line(rounds) + " failed with exit code " + code);
         }
         return printed.toString(StandardCharsets.UTF_8);
-    }
-
-    private String tableByEtcd(Path script) {
-        System.err.println(BY_ETCD);
-        List<String> words = new ArrayList<>(List.of(script.toString()));
-        servers.forEach(server -> words.add(server.substring(server.indexOf('=') + 1)));
-        return CommandResult.of(words, Map.of("ROUNDS", Integer.toString(rounds)), "").ok() + "\n";
     }
 
     /** The value of the first line with this name in a file of {@code /proc}. */

@@ -24,7 +24,7 @@ class ReportTest {
     void commandsAcceptTheOptionsOfAllSections() {
         CommandLine bench = new CommandLine(new Bench()).setCaseInsensitiveEnumValuesAllowed(true);
         for (String line : ReportCommand.lines(5)) {
-            assertEquals(line.split(" ", 2)[0], bench.parseArgs((line + " --server a=b").split(" ", -1)).subcommand().commandSpec().name());
+            assertEquals(line.split(" ", 2)[0], bench.parseArgs((line + (line.startsWith("benchmark") ? " --program p" : "") + " --server a=b").split(" ", -1)).subcommand().commandSpec().name());
         }
     }
 
