@@ -20,6 +20,7 @@ MIN_OPTIMIZER_LIMIT_MIB=448
 # Below this, freed memory goes back to the system at once, which costs processor time.
 LOW_MEMORY_MIB=1024
 MIN_TOOL_HEAP_MIB=16
+USUAL_YOUNG_MIB=96
 
 # Lowers left to the KiB that a cgroup has free. The kernel can drop cached files and names, so they count as free.
 # $1: folder of the cgroup, $2: its limit in bytes
@@ -173,7 +174,7 @@ read_given_options() {
     given="$given $TENON_JAVA_OPTS $_JAVA_OPTIONS"
 }
 
-# Sets young_options. From a heap of 256 MiB on, a busy node may use a quarter of it for new objects, up to 512 MiB, and then pauses less often (ADR 30).
+# Sets young_options. From a heap of 256 MiB on, a busy node may use a quarter of it for new objects, but only 96 MiB or a 64th, whichever is more (ADR 30).
 # An operator's own options for the collector or its sizes turn this off. So does an unusual size, which the JVM explains better.
 # $1: the file of options
 choose_young() {
@@ -189,7 +190,8 @@ choose_young() {
     esac
     convert_heap
     [ "$heap_mib" -ge 256 ] || return 0
-    young_mib=$((heap_mib < 2048 ? heap_mib / 4 : 512))
+    young_mib=$((heap_mib / 64))
+    [ "$young_mib" -ge "$USUAL_YOUNG_MIB" ] || young_mib=$((heap_mib / 4 < USUAL_YOUNG_MIB ? heap_mib / 4 : USUAL_YOUNG_MIB))
     young_options="-XX:MaxNewSize=${young_mib}m -Dtenon.young.mib=$young_mib"
 }
 

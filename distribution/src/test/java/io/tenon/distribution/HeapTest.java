@@ -48,8 +48,9 @@ class HeapTest {
 
     @Test
     void youngGenerationFollowsTheHeap() throws IOException {
-        assertEquals("-XX:MaxNewSize=512m -Dtenon.young.mib=512", youngOptions(":"));
-        assertEquals("-XX:MaxNewSize=256m -Dtenon.young.mib=256", youngOptions("heap=1g"));
+        assertEquals("-XX:MaxNewSize=480m -Dtenon.young.mib=480", youngOptions("heap=30g"));
+        assertEquals("-XX:MaxNewSize=96m -Dtenon.young.mib=96", youngOptions(":"));
+        assertEquals("-XX:MaxNewSize=96m -Dtenon.young.mib=96", youngOptions("heap=1g"));
         assertEquals("-XX:MaxNewSize=64m -Dtenon.young.mib=64", youngOptions("heap=256m"));
         assertEquals("", youngOptions("heap=255m"));
         assertEquals("", youngOptions("printf %s -Xmx400m >>\"$file\""));

@@ -33,7 +33,7 @@ final class BucketStore implements SealedBatch.Visitor {
      * Limit of the default. A page that is not cached here comes from the system's cache in some microseconds. Cached pages are expensive for the garbage
      * collector: they live long enough to be copied and are soon replaced, and these collections pause the node.
      */
-    private static final long MAX_DEFAULT_CACHE_BYTES = 128L << 20;
+    private static final long MAX_DEFAULT_CACHE_BYTES = 32L << 20;
     private static final int FILLING_CACHE_MIB = 1;
 
     private final BlockFileStore file;
