@@ -3,8 +3,10 @@ package io.tenon.metrics;
 import io.tenon.api.metrics.Histogram;
 import io.tenon.api.metrics.MetricSink;
 import java.math.BigDecimal;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -19,6 +21,8 @@ final class MetricsPage implements MetricSink {
     private static final Pattern LABEL = Pattern.compile("[a-zA-Z_][a-zA-Z0-9_]*");
 
     private final Map<String, Metric> metrics = new TreeMap<>();
+    /** A few names label most series. */
+    private final Set<String> validLabels = new HashSet<>();
     private int chars;
 
     /** @param series their lines by their labels */
@@ -60,13 +64,16 @@ final class MetricsPage implements MetricSink {
         return name + (pairs.isEmpty() ? "" : "{" + pairs + "}") + " " + GoNumberFormat.text(value.doubleValue()) + "\n";
     }
 
-    private static String pairs(String... labels) {
+    private String pairs(String... labels) {
         if (labels.length % 2 != 0) {
             throw new IllegalArgumentException("a label without a value: " + labels[labels.length - 1]);
         }
         StringBuilder pairs = new StringBuilder();
         for (int i = 0; i < labels.length; i += 2) {
-            require(LABEL, labels[i]);
+            if (!validLabels.contains(labels[i])) {
+                require(LABEL, labels[i]);
+                validLabels.add(labels[i]);
+            }
             pairs.append(i == 0 ? "" : ",").append(labels[i]).append("=\"").append(escaped(labels[i + 1]).replace("\"", "\\\"")).append('"');
         }
         return pairs.toString();

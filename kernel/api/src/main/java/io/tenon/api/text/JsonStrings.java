@@ -80,14 +80,17 @@ public enum JsonStrings {
     public int appendPart(StringBuilder out, String value, int from, int fullLength) {
         String[] escapes = ASCII_ESCAPES[ordinal()];
         int at = from;
-        for (; at < value.length() && (out.length() < fullLength || Character.isLowSurrogate(value.charAt(at))); at++) {
+        // The characters from here on stand for themselves, and are appended together.
+        int plainFrom = from;
+        for (; at < value.length() && (out.length() + at - plainFrom < fullLength || Character.isLowSurrogate(value.charAt(at))); at++) {
             String escape = escapeAt(escapes, value, at);
-            if (escape.isEmpty()) {
-                out.append(value.charAt(at));
-            } else {
-                out.append(escape);
+            if (!escape.isEmpty()) {
+                out.append(value, plainFrom, at).append(escape);
+                plainFrom = at + 1;
             }
         }
+        // Unlike a range of a string, a whole one is copied in bulk.
+        out.append(value.substring(plainFrom, at));
         return at;
     }
 
