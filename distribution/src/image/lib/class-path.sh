@@ -14,11 +14,19 @@ choose_class_path() {
     done
 }
 
+# Sets class_path for "tenon util".
+choose_util_class_path() {
+    class_path=
+    for jar in "$home"/lib/offline/*.jar "$home"/lib/*.jar "$home"/bundles/[1-4]*/*.jar; do
+        class_path=$class_path${class_path:+:}$jar
+    done
+}
+
 # Sets fingerprint to a number that stands for a JVM and for the content of all jars of the class path. The JVM itself would run the cached classes of a
 # jar that was replaced under its name (JDK-8377932). $1: folder of the Java
 take_fingerprint() {
     set -- "$1/release"
-    for jar in "$home"/lib/*.jar "$home"/bundles/*/*.jar; do
+    for jar in "$home"/lib/offline/*.jar "$home"/lib/*.jar "$home"/bundles/*/*.jar; do
         case :$class_path: in
             *":$jar:"*) set -- "$@" "$jar" ;;
         esac

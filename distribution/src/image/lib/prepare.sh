@@ -106,6 +106,14 @@ prepare_await_compilers() {
     done
 }
 
+# Records the classes of "tenon util" in the folder util. $1: folder, $2: which member gives a snapshot
+prepare_util() {
+    mkdir "$1/util"
+    { "$self" util snapshot save --endpoints "$(prepare_url "$2" 2379)" --cacert "$1/$2/fixtures/client/cert.pem" "$1/snapshot.db" &&
+        TENON_AOT_OUTPUT=$1/util "$self" util snapshot status "$1/snapshot.db"; } >"$1/load.log" 2>&1 ||
+        prepare_fail "tenon util cannot check a snapshot" "$1/load.log"
+}
+
 # $1: what happened, $2: file that tells more
 prepare_fail() {
     echo "tenon: $1; it said:" >&2
@@ -135,7 +143,7 @@ prepare() {
             ;;
         *)
             echo "usage: tenon prepare [--full | --if-needed]"
-            echo "Makes later starts faster, and takes half a minute. --full takes some minutes, and also makes the first minutes after a start faster."
+            echo "Makes later starts of a node and of tenon util faster, and takes half a minute. --full takes some minutes, and also makes the first minutes after a start faster."
             echo "--if-needed does nothing if an earlier run has prepared the same jars for the same Java."
             case $2 in
                 --help | -h) exit 0 ;;
@@ -178,6 +186,7 @@ prepare() {
     third=$member
     prepare_await "$work" 3 "$third" "$PREPARE_SERVES"
     prepare_load "$work" 3 txn-mixed 256
+    prepare_util "$work" 3
     prepare_train "$work" follower 3 3 1
     prepare_await_compilers "$third"
     # A leader that ends hands over, but on a busy machine that may time out. So the last member also gets a longer log than the first one, and only it
@@ -207,7 +216,9 @@ prepare() {
     [ -s "$work/aot" ] || prepare_fail "this Java keeps no classes" "$work/3.log"
 
     # A folder of its own has what was learned from older jars; one that was named may be shared.
-    [ -n "$TENON_AOT" ] || rm -f "$folder"/*.aot
+    [ -n "$TENON_AOT" ] || rm -f "$folder"/*.aot "$folder"/util/*.aot
+    mkdir -p "$folder/util"
+    mv "$work"/util/*.aot "$folder/util"
     mv "$work/aot" "$1"
     echo "tenon: later starts use $1"
 }

@@ -36,7 +36,7 @@ class PrepareIT {
         String printed = CommandResult.of(command, Map.of("TENON_AOT", learned.toString()), "").ok();
         assertTrue(printed.startsWith("tenon: later starts use " + learned), printed);
         try (Stream<Path> files = Files.list(learned)) {
-            assertEquals(1, files.count(), "only the result is left");
+            assertEquals(2, files.count(), "only the cache of a node and the folder util are left");
         }
         assertTakesClasses(ServerKind.image(), Map.of("TENON_AOT", learned.toString()));
     }
@@ -73,5 +73,8 @@ class PrepareIT {
         mustUseThem.put("TENON_JAVA_OPTS", "-XX:AOTMode=on");
         CommandResult refused = CommandResult.of(List.of(image.resolve("bin/tenon").toString(), "--no-such-flag"), mustUseThem, "");
         assertEquals(BAD_FLAG, refused.exitCode(), refused.err());
+        mustUseThem.put("TENON_UTIL_OPTS", "-XX:AOTMode=on -Xlog:class+load");
+        String loaded = CommandResult.of(List.of(image.resolve("bin/tenon").toString(), "util", "version"), mustUseThem, "").ok();
+        assertTrue(loaded.contains(" io.tenon.offline.Util source: shared objects file"), "tenon util does not use its cache");
     }
 }

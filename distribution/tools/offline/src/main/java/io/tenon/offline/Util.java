@@ -52,13 +52,14 @@ import picocli.CommandLine.Spec;
 /** {@code tenon util}: the commands of etcdutl, for data directories of Tenon and of etcd. */
 @Command(name = "tenon util", scope = ScopeType.INHERIT, mixinStandardHelpOptions = true,
         resourceBundle = "tenon-version", version = "tenon util ${bundle:tenon.version}",
-        synopsisSubcommandLabel = "COMMAND", subcommands = {RecoverCommand.class, SnapshotCommand.class, HashKvCommand.class, DefragCommand.class,
-        MigrateCommand.class, ConvertCommand.class, MigrateV2Command.class, BackupCommand.class, RescueCommand.class,
-        CheckCommand.class, RevertCommand.class, KeptChoicesCommand.class, Util.VersionCommand.class, CompletionCommand.class, Util.HelpCommand.class},
+        synopsisSubcommandLabel = "COMMAND",
         description = "Works on snapshots, on continuous backups, and on data directories of stopped members of Tenon or etcd.")
 public final class Util extends CommandGroup {
     private static final int WIDTH = 100;
     private static final long RETRY_MILLIS = 100;
+    private static final List<Class<?>> COMMANDS = List.of(RecoverCommand.class, SnapshotCommand.class, HashKvCommand.class, DefragCommand.class,
+            MigrateCommand.class, ConvertCommand.class, MigrateV2Command.class, BackupCommand.class, RescueCommand.class, CheckCommand.class,
+            RevertCommand.class, KeptChoicesCommand.class, VersionCommand.class, CompletionCommand.class, HelpCommand.class);
 
     /** {@link OutputFormat#chosen} checks it when it is used: a command without figures ignores it. */
     @SuppressWarnings("UnusedVariable") // That method reads it through picocli.
@@ -87,23 +88,40 @@ public final class Util extends CommandGroup {
                 return ofTool.getAsInt();
             }
             logWarnings();
-            CommandLine line = line();
-            added.addTools(line);
-            line.getSubcommands().get("recover").<RecoverCommand>getCommand().useBundles(added.callWithoutArguments());
-            offerBundles(line, added.callWithoutArguments());
+            List<Class<?>> commands = namedBy(arguments);
+            CommandLine line = parser(added, commands);
             if (EtcdutlSyntax.commandOf(line, arguments).filter(Util::needsNoBundle).isEmpty()) {
+                line = commands.equals(COMMANDS) ? line : parser(added, COMMANDS);
                 added.addBundles(line);
             }
             // Again, because a setting reaches only the commands that a parser has at that time.
             configure(line).setOut(streams.out()).setErr(streams.err());
-            return added.runWithOwnArguments(arguments).orElseGet(() -> line.execute(arguments.toArray(String[]::new)));
+            OptionalInt ofBundle = added.runWithOwnArguments(arguments);
+            return ofBundle.isPresent() ? ofBundle.getAsInt() : line.execute(arguments.toArray(String[]::new));
         } catch (IOException | RuntimeException | Error failed) {
             // An error of an added bundle must end the process too, which the threads of its framework would keep alive.
             return tell(streams.err(), CommandError.of(failed));
         }
     }
 
+    /** The command that is the first word, or else all. Reading the options of all takes longer than most commands. */
+    private static List<Class<?>> namedBy(List<String> arguments) {
+        List<Class<?>> named = COMMANDS.stream()
+                .filter(type -> !arguments.isEmpty() && type.getAnnotation(Command.class).name().equals(arguments.getFirst())).toList();
+        return named.isEmpty() ? COMMANDS : named;
+    }
+
+    private static CommandLine parser(AddedCommands added, List<Class<?>> commands) {
+        CommandLine line = line(commands);
+        added.addTools(line);
+        offerBundles(line, added.callWithoutArguments());
+        return line;
+    }
+
     private static void offerBundles(CommandLine command, CommandCall call) {
+        if (command.getCommand() instanceof RecoverCommand recover) {
+            recover.useBundles(call);
+        }
         if (command.getMixins().get(ChoiceOptions.MIXIN) instanceof ChoiceOptions options) {
             options.useBundles(call);
         }
@@ -117,7 +135,13 @@ public final class Util extends CommandGroup {
 
     /** The parser of the commands of this module. */
     static CommandLine line() {
-        return configure(EtcdutlSyntax.parserOf(new Util()));
+        return line(COMMANDS);
+    }
+
+    private static CommandLine line(List<Class<?>> commands) {
+        CommandLine line = EtcdutlSyntax.parserOf(new Util());
+        commands.forEach(line::addSubcommand);
+        return configure(line);
     }
 
     private static CommandLine configure(CommandLine line) {
