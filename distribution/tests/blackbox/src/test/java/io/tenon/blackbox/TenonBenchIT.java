@@ -153,6 +153,13 @@ class TenonBenchIT {
     }
 
     @Test
+    void requestsInJsonAndToolsAreMeasured() {
+        String tables = CommandResult.of(ServerKind.image().resolve("bin/tenon-bench").toString(), "interfaces", "--rounds=1", "--warmups=0", "--percent=1",
+                "--server", "tenon=" + ServerKind.image().resolve("bin/tenon")).ok();
+        assertTrue(tables.contains("| JSON: a list of those keys | ") && tables.matches("(?s).*\\| `snapshot restore` of that store \\| [1-9].*"), tables);
+    }
+
+    @Test
     void trainingRefusesAnOrdinaryCluster() {
         CommandResult refused = CommandResult.of(ServerKind.image().resolve("bin/tenon-bench").toString(), "train", "--endpoints", SHARED.server().endpoint());
         assertTrue(refused.exitCode() == 1 && refused.err().contains("only on the cluster of 'tenon prepare --full'"), refused.output());

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
             KeepAliveCommand.class, EchoCommand.class, FootprintCommand.class, EnginesCommand.class, CompareClustersCommand.class, StartTimeCommand.class,
             ColdCommand.class, KubernetesCommand.class, ControlPlaneCommand.class, RollingCommand.class, BackupCostCommand.class, RecoveryCommand.class,
             NoisyCommand.class, NoiseCommand.class, StatesCommand.class, RestartCommand.class, TrainCommand.class, CertificatesCommand.class,
-            ScrapeCommand.class, EtcdBenchmarkCommand.class, ReportCommand.class})
+            ScrapeCommand.class, EtcdBenchmarkCommand.class, InterfacesCommand.class, ReportCommand.class})
 public final class Bench {
 
     /** @param args as on the command line */

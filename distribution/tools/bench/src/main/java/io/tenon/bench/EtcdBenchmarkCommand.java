@@ -2,7 +2,6 @@ package io.tenon.bench;
 
 import com.google.protobuf.ByteString;
 import io.tenon.bench.ClusterUnderTest.Security;
-import io.tenon.bench.Runner.Turn;
 import io.tenon.servers.CommandResult;
 import io.tenon.wire.etcdserverpb.PutRequest;
 import java.nio.file.Files;
@@ -25,8 +24,10 @@ final class EtcdBenchmarkCommand extends Preset {
     private static final int LISTED_VALUE_BYTES = 2048;
     private static final String MANY = "--conns 30 --clients 300 ";
     private static final String KEYS = " --key-size 32 --key-space-size 100000";
+    private static final String PUTS = MANY + "put --val-size 256" + KEYS + " --total";
+    private static final Row FIRST_PUTS = new Row("the first puts, 300 clients", PUTS, 80_000);
     private static final List<Row> ROWS = List.of(
-            new Row("puts, 300 clients", MANY + "put --val-size 256" + KEYS + " --total", 30_000),
+            new Row("puts, 300 clients", PUTS, 30_000),
             new Row("puts of 16 KB, 100 clients", "--conns 10 --clients 100 put --val-size 16384 --key-size 32 --key-space-size 1000 --total", 3000),
             new Row("transactions of 4 puts, 300 clients", MANY + "txn-put --txn-ops 4 --val-size 256" + KEYS + " --total", 12_000),
             new Row("gets, 300 clients", MANY + "range /small --total", 50_000),
@@ -53,6 +54,9 @@ final class EtcdBenchmarkCommand extends Preset {
     @Option(names = "--warmups", defaultValue = "3", description = "times that all loads are run before the first round (default: ${DEFAULT-VALUE})")
     private int warmups;
 
+    @Option(names = "--cold", description = "instead, measure the first 80,000 puts of a new cluster in each round")
+    private boolean cold;
+
     /** @param arguments end with the option that takes the count */
     private record Row(String name, String arguments, int count) {
     }
@@ -65,13 +69,17 @@ final class EtcdBenchmarkCommand extends Preset {
     void run(Runner runner) throws Exception {
         require(Files.isExecutable(program), "--program " + program + " is not an executable file");
         require(percent > 0 && warmups >= 0, "--percent must be positive, and --warmups must not be negative");
+        ColumnTable table = ColumnTable.sideBySideWithRatios("load").median(0, "/s").median(0, "CPU µs").median(1, "p99 ms");
+        if (cold) {
+            runner.rounds(turn -> turn.row(table, FIRST_PUTS.name, measure(turn.start(MEMBERS, Security.TLS), FIRST_PUTS)));
+            return;
+        }
         List<Row> rows = ROWS.stream().filter(row -> row.name.contains(only)).toList();
         require(!rows.isEmpty(), "--only matches none of the rows: " + ROWS.stream().map(Row::name).collect(Collectors.joining("; ")));
         runner.startAll(MEMBERS, Security.TLS);
         runner.prepare(turn -> warmUp(turn.running(), rows));
-        ColumnTable table = ColumnTable.sideBySideWithRatios("load").median(0, "/s").median(0, "CPU µs").median(1, "p99 ms");
         for (Row row : rows) {
-            runner.rounds(turn -> measure(turn, row, table));
+            runner.rounds(turn -> turn.row(table, row.name, measure(turn.running(), row)));
         }
         runner.prepare(turn -> turn.record("private MiB of the largest member afterwards",
                 turn.running().members().stream().mapToLong(member -> member.usage().privateBytes()).max().orElseThrow() / MIB));
@@ -101,13 +109,12 @@ final class EtcdBenchmarkCommand extends Preset {
     }
 
     /** The rate includes the start of the program and its handshakes, because its own rate is not always that of the row. */
-    private void measure(Turn turn, Row row, ColumnTable table) {
-        ClusterUnderTest cluster = turn.running();
+    private double[] measure(ClusterUnderTest cluster, Row row) {
         double cpuSeconds = cluster.cpuSeconds();
         long startNanos = System.nanoTime();
         double p99Millis = run(cluster, row);
         double seconds = (System.nanoTime() - startNanos) / 1e9;
-        turn.row(table, row.name, count(row) / seconds, 1e6 * (cluster.cpuSeconds() - cpuSeconds) / count(row), p99Millis);
+        return new double[] {count(row) / seconds, 1e6 * (cluster.cpuSeconds() - cpuSeconds) / count(row), p99Millis};
     }
 
     private long count(Row row) {

@@ -26,10 +26,8 @@ import picocli.CommandLine.Option;
                 + "date, as one page in Markdown. Run nothing else on the machine meanwhile, and give this generator memory: TENON_BENCH_HEAP=4g.")
 final class ReportCommand implements Callable<Integer> {
     private static final List<Section> SECTIONS = List.of(
-            new Section("Throughput of three warm members", "300 clients call all members, with TLS. The members share the machine with the load.",
-                    "cluster --tls --clients 300 --seconds 5 --warmup 2 --rounds %1$d"),
-            new Section("The first 80,000 puts", "300 clients call all members of a new cluster of three, with TLS.",
-                    "cold --lean --tls --members 3 --clients 300 --total 80000 --rounds %1$d"),
+            new Section("Other interfaces", "One warm member without TLS gets one request at a time. The programs are `tenon util` and `etcdutl`.",
+                    "interfaces --rounds %1$d"),
             new Section("An idle member", "A new member with TLS, 30 s after its start. Private memory is the resident memory that no file backs.",
                     "start --tls --members 1 --idle 30 --rounds %1$d"),
             new Section("A restart on a core of its own", "225 requests of a control plane each second, with TLS. CPU is that of the restarted member.",
@@ -59,12 +57,14 @@ final class ReportCommand implements Callable<Integer> {
     private static final Section LINKS = new Section("Links between members", """
             Three members with TLS get what kube-apiserver has written for 50 different workloads. Relays between the members
             count the bytes, and limit each link in each direction.""", "kubernetes --workloads 50 --rounds %1$d");
-    private static final Section BY_ETCD = new Section("Loads of etcd's benchmark", """
-            Three warm members with TLS share the machine with etcd's own client. CPU is that of all members, for each request
-            or watcher.""", "benchmark --rounds %1$d");
+    private static final List<Section> BY_ETCD = List.of(
+            new Section("Three warm members", """
+                    The members use TLS, and share the machine with etcd's `benchmark`. CPU is that of all members, for each request or
+                    watcher.""", "benchmark --rounds %1$d"),
+            new Section("The first 80,000 puts", "The same client calls a new cluster.", "benchmark --cold --rounds %1$d"));
 
     @Option(names = "--server", required = true, paramLabel = "NAME=COMMAND",
-            description = "first the server to measure, then the baselines. The last one should be etcd 3.5")
+            description = "first the server to measure, then the baselines. The last one should be etcd")
     private List<String> servers;
 
     @Option(names = "--output", required = true, paramLabel = "PAGE", description = "the page to write, such as docs/performance-figures.md")
@@ -84,7 +84,7 @@ final class ReportCommand implements Callable<Integer> {
             + "bin, has kube-apiserver, kube-controller-manager and kube-scheduler")
     private Optional<Path> kubernetes = Optional.empty();
 
-    @Option(names = "--etcd-benchmark", paramLabel = "PROGRAM", description = "adds a section with etcd's tools/benchmark as the client")
+    @Option(names = "--etcd-benchmark", paramLabel = "PROGRAM", description = "adds the sections with etcd's tools/benchmark as the client")
     private Optional<Path> etcdBenchmark = Optional.empty();
 
     /** @param command a format string for the number of rounds; the servers are added to it */
@@ -98,7 +98,7 @@ final class ReportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         FiguresPage page = only.isEmpty() || Files.notExists(output) ? new FiguresPage(head()) : FiguresPage.parse(Files.readString(output));
-        List<Section> usual = Stream.of(etcdBenchmark.stream().map(_ -> BY_ETCD), SECTIONS.stream(), apiServer().stream().map(_ -> API_SERVER),
+        List<Section> usual = Stream.of(etcdBenchmark.stream().flatMap(_ -> BY_ETCD.stream()), SECTIONS.stream(), apiServer().stream().map(_ -> API_SERVER),
                 kubernetes.stream().map(_ -> LINKS)).flatMap(sections -> sections).toList();
         List<Section> chosen = only.isEmpty() ? usual : named(usual);
         // The head of a page that is kept may name another day, machine or baseline.
@@ -127,7 +127,7 @@ final class ReportCommand implements Callable<Integer> {
 
     /** The command lines of all sections, without the servers. */
     static List<String> lines(int rounds) {
-        return Stream.of(SECTIONS, LARGE_SECTIONS, List.of(BY_ETCD, API_SERVER, LINKS)).flatMap(List::stream).map(one -> one.line(rounds)).toList();
+        return Stream.of(BY_ETCD, SECTIONS, LARGE_SECTIONS, List.of(API_SERVER, LINKS)).flatMap(List::stream).map(one -> one.line(rounds)).toList();
     }
 
     private Optional<Path> apiServer() {
@@ -170,7 +170,7 @@ final class ReportCommand implements Callable<Integer> {
         servers.forEach(server -> words.addAll(List.of("--server", server)));
         if (words.getFirst().equals("kubernetes")) {
             words.add("--kube-apiserver=" + apiServer().orElseThrow());
-        } else if (section.equals(BY_ETCD)) {
+        } else if (BY_ETCD.contains(section)) {
             words.add("--program=" + etcdBenchmark.orElseThrow());
         }
         ByteArrayOutputStream printed = new ByteArrayOutputStream();

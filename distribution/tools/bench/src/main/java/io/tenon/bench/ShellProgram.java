@@ -22,10 +22,14 @@ final class ShellProgram {
         Await.until("a socket at " + socket, () -> Files.exists(socket));
     }
 
-    /** The command line of a shell. {@code bin/tenon-bench} sets the property. */
+    /** {@code bin/tenon-bench} sets the property. */
+    static Path tenon() {
+        return Path.of(System.getProperty("tenon.image"), "bin/tenon");
+    }
+
+    /** The command line of a shell. */
     static List<String> command(Path data, String... more) {
-        Path program = Path.of(System.getProperty("tenon.image"), "bin/tenon");
-        List<String> words = new ArrayList<>(List.of(program.toString(), "shell", "--data-dir", data.toString()));
+        List<String> words = new ArrayList<>(List.of(tenon().toString(), "shell", "--data-dir", data.toString()));
         words.addAll(List.of(more));
         return words;
     }
