@@ -90,6 +90,11 @@ final class RetryingHistory implements KeyHistory {
     }
 
     @Override
+    public Page readNow(Place from, int maxRevisions, long maxBytes) {
+        return history.readNow(from, maxRevisions, maxBytes);
+    }
+
+    @Override
     public Optional<ByteString> retainedBeforeNow(ByteString key, long revision) {
         return history.retainedBeforeNow(key, revision);
     }

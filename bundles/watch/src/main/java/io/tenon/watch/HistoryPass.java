@@ -146,7 +146,8 @@ final class HistoryPass {
         }
         KeyHistory.Page page;
         try {
-            page = past.history().read(Place.of(from), WatchLimits.MOST_PASS_REVISIONS, WatchLimits.MAX_RECENT_BYTES);
+            // Not timed: a page takes longer than a get, and would move the gets off their loops.
+            page = past.history().readNow(Place.of(from), WatchLimits.MOST_PASS_REVISIONS, WatchLimits.MAX_RECENT_BYTES);
         } catch (RefusedException | EngineClosedException compactedOrAway) {
             return Optional.empty();
         }
@@ -154,7 +155,7 @@ final class HistoryPass {
             return Optional.empty();
         }
         members.forEach(index::add);
-        return Optional.of(matchFrom(page, past.history()::read));
+        return Optional.of(matchFrom(page, past.history()::readNow));
     }
 
     /** As {@link #readHistory}, but a revision counts as compacted only when the removal of its rows has begun. */

@@ -54,8 +54,10 @@ class CatchUpTest {
     /** Returns the revisions that a new watcher gets before a worker runs. It then gets the others. */
     private int revisionsWithoutWorker(int revisionsAgo, UnaryOperator<WatchCreateRequest.Builder> more) {
         world.workers.slowDisk(false);
+        int readsBefore = world.keyspace.readsThatMayWait();
         world.create(stream, "k", request -> more.apply(request.setStartRevision(revisionNow() - revisionsAgo + 1)));
         world.loops.stepUntilIdle();
+        assertEquals(readsBefore, world.keyspace.readsThatMayWait(), "the loop must not wait for a keyspace");
         List<Long> sent = new ArrayList<>(revisions(sink.take()));
         int early = sent.size();
         world.settle();

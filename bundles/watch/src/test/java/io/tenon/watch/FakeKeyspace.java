@@ -23,6 +23,7 @@ final class FakeKeyspace implements KeyHistory {
     private long removed = -1;
     private boolean away;
     private int reads;
+    private int readsWithoutWait;
     private int lookups;
     private int maxPageChanges = Integer.MAX_VALUE;
 
@@ -35,6 +36,17 @@ final class FakeKeyspace implements KeyHistory {
         static Op delete(String key) {
             return new Op(key, Optional.empty());
         }
+    }
+
+    @Override
+    public Page readNow(Place from, int maxRevisions, long maxBytes) {
+        readsWithoutWait++;
+        return read(from, maxRevisions, maxBytes);
+    }
+
+    /** The reads that would have waited for a keyspace that is being replaced. */
+    int readsThatMayWait() {
+        return reads - readsWithoutWait;
     }
 
     /** Applies operations on different keys in one revision. Empty when nothing was changed. */

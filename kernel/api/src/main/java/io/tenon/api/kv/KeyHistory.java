@@ -24,6 +24,16 @@ public interface KeyHistory {
      */
     Page read(Place from, int mostRevisions, long mostBytes);
 
+    /**
+     * As {@link #read}, but it does not wait for a keyspace that is being replaced. A loop may call it for a small page while
+     * {@link io.tenon.api.loop.ShortReads} are fast.
+     *
+     * @throws io.tenon.api.RefusedException also if there is no keyspace at the moment
+     */
+    default Page readNow(Place from, int maxRevisions, long maxBytes) {
+        return read(from, maxRevisions, maxBytes);
+    }
+
     /** The rows of this revision and of later ones are still there. It is below {@link #compactRevision} while a compaction waits for their consumers. */
     default long retainedRevision() {
         return compactRevision();

@@ -228,6 +228,11 @@ public final class Slots {
         }
 
         @Override
+        public Page readNow(Place from, int maxRevisions, long maxBytes) {
+            return slotQueue.provider().orElseThrow(Refusals.SERVER_STOPPED::asException).read(from, maxRevisions, maxBytes);
+        }
+
+        @Override
         public long retainedRevision() {
             return slotQueue.await().retainedRevision();
         }
