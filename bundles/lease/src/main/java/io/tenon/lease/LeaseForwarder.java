@@ -43,8 +43,8 @@ import java.util.function.LongSupplier;
 final class LeaseForwarder implements Loop {
     /** Calls that may be held; a stream of keep-alives has one. */
     static final int MOST_HELD = 65_536;
-    /** Calls that are in flight to the leader at once. */
-    static final int MOST_IN_FLIGHT = 256;
+    /** Calls that are in flight to the leader at once. A transport has 64 connections to a peer, and other calls need some while these hang. */
+    static final int MOST_IN_FLIGHT = 48;
     /** With more, a batch would have fewer renewals. If they stay unanswered for {@link #RETRY_NANOS}, further renewals are sent singly. */
     static final int MAX_BATCHES_IN_FLIGHT = 2;
     static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The test is the peer, and has to begin its answer before the timeout of the call expires in real time. */
 class StalledAnswerIT {
 
-    /** The first call makes the connection, so that the second one has time for its head. */
+    /** The first call loads the code of TLS, so that the second one has time for its head. */
     @Test
     void callOverTlsEndsIfTheBodyOfItsAnswerStalls(@TempDir Path folder) throws Exception {
         Tls tls = Tls.of(new TlsFlags(Flags.parse(Map.of("peer-auto-tls", "true")).flags(), folder).ofPeers(List.of("127.0.0.1")));
@@ -45,8 +45,9 @@ class StalledAnswerIT {
             try (Socket connection = port.accept()) {
                 answer(connection, "whole");
                 assertEquals("whole", results.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
-
-                calls.call(url, request, Duration.ofSeconds(2), into(results));
+            }
+            calls.call(url, request, Duration.ofSeconds(3), into(results));
+            try (Socket connection = port.accept()) {
                 answer(connection, "wh");
                 assertEquals("UNAVAILABLE", results.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
                 assertEquals(List.of(), readHead(connection), "the member closes the connection");

@@ -30,12 +30,12 @@ import org.slf4j.LoggerFactory;
  * name service delays only the calls to this URL. Thread-safe.
  */
 final class CallQueue {
-    /** A leader that runs etcd takes one renewal of a lease in each call, so this limits their rate. */
+    /** More than the renewals of leases use, of which a leader that runs etcd takes one in each call. */
     static final int MAX_CONNECTIONS = 64;
     static final int MAX_WAITING = 1024;
     static final String STOPPED = "the transport is stopped";
-    /** Longer than the interval of the probes, which therefore keep one connection open. */
-    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
+    /** Longer than the interval of the probes, which keep one connection open. etcd closes a connection after 5 s, and a call must not cross that. */
+    static final Duration IDLE_TIMEOUT = Duration.ofMillis(4500);
     private static final int BUFFER_BYTES = 4 << 10;
     private static final Logger LOG = LoggerFactory.getLogger(CallQueue.class);
 
@@ -128,6 +128,11 @@ final class CallQueue {
             });
         }
         return aborted;
+    }
+
+    /** The number of connections that wait for a call. */
+    synchronized int idleCount() {
+        return idle.size();
     }
 
     /** True if it has no connection and no call. */
@@ -225,10 +230,13 @@ final class CallQueue {
             if (connection.filter(PeerHttpConnection::isReusable).isEmpty()) {
                 disconnect();
             }
-            // First, so that a call that the reply makes can use this connection.
-            if (finish()) {
+            if (claim()) {
                 outcome.run();
+            } else {
+                disconnect();
             }
+            // Afterwards, so that no call waits for a slow reply.
+            takeNext();
         }
 
         private PeerHttpConnection connect() throws IOException {
@@ -250,20 +258,22 @@ final class CallQueue {
             return connection.get();
         }
 
-        /** Takes the next call, or becomes idle. False if the last call was aborted. */
-        private boolean finish() {
+        /** False if the call was aborted. */
+        private boolean claim() {
             synchronized (CallQueue.this) {
                 boolean wanted = current.isPresent();
-                if (!wanted) {
-                    disconnect();
-                }
                 current = Optional.empty();
+                return wanted;
+            }
+        }
+
+        private void takeNext() {
+            synchronized (CallQueue.this) {
                 if (waiting.isEmpty()) {
                     idle.addFirst(this);
                 } else {
                     assign(waiting.remove());
                 }
-                return wanted;
             }
         }
 

@@ -119,11 +119,12 @@ public final class HttpCalls implements PeerCalls, AutoCloseable {
     public void close() {
         List<CallQueue> open;
         synchronized (this) {
-            timer.shutdownNow();
             threads.shutdown();
             open = List.copyOf(queues.values());
         }
         open.forEach(CallQueue::close);
+        // Only now, because an open queue relies on its timer.
+        timer.shutdownNow();
         threads.shutdownNow();
         try {
             if (!threads.awaitTermination(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {

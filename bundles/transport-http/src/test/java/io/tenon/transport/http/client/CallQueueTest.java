@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
+import io.tenon.http.PeerTimeouts;
+import io.tenon.servers.Await;
 import io.tenon.spi.transport.PeerRequest;
 import io.tenon.tls.Tls;
 import java.io.IOException;
@@ -18,6 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +37,9 @@ class CallQueueTest {
 
     private final ServerSocket peer = new ServerSocket(0, 2 * CallQueue.MAX_CONNECTIONS, InetAddress.getLoopbackAddress());
     private final URI url = URI.create("http://127.0.0.1:" + peer.getLocalPort());
-    private final HttpCalls calls = HttpCalls.of(Tls.none(), TIMEOUT);
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final CallQueue calls = new CallQueue(url, new CallQueue.Services(new PeerDialer(Tls.none(), TIMEOUT), threads, timer));
     private final List<Socket> accepted = new ArrayList<>();
 
     CallQueueTest() throws IOException {
@@ -42,6 +49,8 @@ class CallQueueTest {
     @AfterEach
     void close() throws IOException {
         calls.close();
+        threads.shutdownNow();
+        timer.shutdownNow();
         peer.close();
         for (Socket connection : accepted) {
             connection.close();
@@ -51,9 +60,14 @@ class CallQueueTest {
     /** The body of the answer, or the cause of the refusal. */
     private CompletableFuture<String> call(PeerRequest request, Duration timeout) {
         var result = new CompletableFuture<String>();
-        calls.call(url, request, timeout, Reply.of(answer -> result.complete(answer.body().toStringUtf8()),
-                refusal -> result.complete(refusal.text().substring(refusal.text().lastIndexOf(": ") + 2))));
+        calls.call(request, timeout, Reply.of(answer -> result.complete(answer.body().toStringUtf8()),
+                refusal -> result.complete(refusal.text().substring(refusal.text().lastIndexOf(": ") + 2)))).run();
         return result;
+    }
+
+    private void awaitIdle(CompletableFuture<String> call) {
+        assertEquals("ok", call.join());
+        Await.until("an idle connection", () -> calls.idleCount() == 1);
     }
 
     private Socket accept() throws IOException {
@@ -76,7 +90,7 @@ class CallQueueTest {
         CompletableFuture<String> first = call(POST, TIMEOUT);
         Socket connection = accept();
         answer(connection, text);
-        assertEquals("ok", first.join());
+        awaitIdle(first);
         CompletableFuture<String> second = call(POST, TIMEOUT);
         answer(connection, text);
         assertEquals("ok", second.join());
@@ -89,7 +103,7 @@ class CallQueueTest {
         try (Socket connection = accept()) {
             answer(connection, text);
         }
-        assertEquals("ok", first.join());
+        awaitIdle(first);
         CompletableFuture<String> second = call(POST, TIMEOUT);
         answer(accept(), OK);
         assertEquals("ok", second.join());
@@ -101,7 +115,7 @@ class CallQueueTest {
         CompletableFuture<String> first = call(POST, TIMEOUT);
         Socket connection = accept();
         answer(connection, OK);
-        assertEquals("ok", first.join());
+        awaitIdle(first);
         CompletableFuture<String> second = call(POST, TIMEOUT);
         answer(connection, "");
         connection.close();
@@ -136,15 +150,28 @@ class CallQueueTest {
     }
 
     @Test
-    void failingReplyStopsNoOtherCall() throws IOException {
-        var second = new CompletableFuture<CompletableFuture<String>>();
-        calls.call(url, POST, TIMEOUT, Reply.of(_ -> {
-            second.complete(call(POST, TIMEOUT));
+    void failingReplyLeavesItsConnectionInUse() throws IOException {
+        calls.call(POST, TIMEOUT, Reply.of(_ -> {
             throw new IllegalStateException("a fault of the caller");
-        }, _ -> { }));
-        Socket connection = accept();
-        answer(connection, OK);
-        answer(connection, OK);
-        assertEquals("ok", second.join().join());
+        }, _ -> { })).run();
+        answer(accept(), OK);
+        Await.until("an idle connection", () -> calls.idleCount() == 1);
+        CompletableFuture<String> second = call(POST, TIMEOUT);
+        answer(accepted.getFirst(), OK);
+        assertEquals("ok", second.join());
+    }
+
+    @Test
+    void replyMayWaitForAnotherCall() throws IOException {
+        var second = new CompletableFuture<String>();
+        calls.call(POST, TIMEOUT, Reply.of(_ -> second.complete(call(POST, TIMEOUT).join()), _ -> { })).run();
+        answer(accept(), OK);
+        answer(accept(), OK);
+        assertEquals("ok", second.join());
+    }
+
+    @Test
+    void idleConnectionEndsBeforeEtcdWouldCloseIt() {
+        assertTrue(CallQueue.IDLE_TIMEOUT.compareTo(PeerTimeouts.of(Map.of()).read()) < 0);
     }
 }
