@@ -106,12 +106,21 @@ prepare_await_compilers() {
     done
 }
 
-# Records the classes of "tenon util" in the folder util. $1: folder, $2: which member gives a snapshot
+# Makes the cache of "tenon util". $1: folder, $2: which member gives a snapshot
 prepare_util() {
     mkdir "$1/util"
     { "$self" util snapshot save --endpoints "$(prepare_url "$2" 2379)" --cacert "$1/$2/fixtures/client/cert.pem" "$1/snapshot.db" &&
         TENON_AOT_OUTPUT=$1/util "$self" util snapshot status "$1/snapshot.db"; } >"$1/load.log" 2>&1 ||
         prepare_fail "tenon util cannot check a snapshot" "$1/load.log"
+    # A folder of its own has what was learned from older jars; one that was named may be shared.
+    [ -n "$TENON_AOT" ] || rm -f "$folder"/util/*.aot
+    mkdir -p "$folder/util"
+    mv "$1"/util/*.aot "$folder/util"
+}
+
+# $1: the folder of the caches
+prepare_has_util() {
+    (choose_util_class_path && take_fingerprint "${java%/bin/java}" && [ -s "$1/util/$fingerprint.aot" ])
 }
 
 # $1: what happened, $2: file that tells more
@@ -131,6 +140,7 @@ prepare_is_usable() {
 
 # $1: the file to make, then the arguments of the command
 prepare() {
+    only_util=
     case $#,$2 in
         1,) full= ;;
         2,--full) full=yes ;;
@@ -138,7 +148,9 @@ prepare() {
             full=
             if prepare_is_usable "$1"; then
                 echo "tenon: starts already use $1"
-                exit 0
+                prepare_has_util "${1%/*}" && exit 0
+                # The cache of a node may have the full training.
+                only_util=yes
             fi
             ;;
         *)
@@ -154,8 +166,8 @@ prepare() {
     folder=$(dirname "$1")
     work=$folder/work.$$
     mkdir -p "$work" || exit 1
-    # The flags of the node that this machine runs are not meant for these.
-    for name in $(env | sed -n 's/^\(ETCD_[A-Za-z0-9_]*\)=.*/\1/p'); do
+    # The flags of the node that this machine runs, and those of its clients, are not meant for these.
+    for name in $(env | sed -n 's/^\(ETCD\(CTL\)\{0,1\}_[A-Za-z0-9_]*\)=.*/\1/p'); do
         unset "$name"
     done
     # The profiles must be recorded with both compilers, whatever the tuning of later starts.
@@ -187,6 +199,7 @@ prepare() {
     prepare_await "$work" 3 "$third" "$PREPARE_SERVES"
     prepare_load "$work" 3 txn-mixed 256
     prepare_util "$work" 3
+    [ -z "$only_util" ] || exit 0
     prepare_train "$work" follower 3 3 1
     prepare_await_compilers "$third"
     # A leader that ends hands over, but on a busy machine that may time out. So the last member also gets a longer log than the first one, and only it
@@ -215,10 +228,7 @@ prepare() {
     members=
     [ -s "$work/aot" ] || prepare_fail "this Java keeps no classes" "$work/3.log"
 
-    # A folder of its own has what was learned from older jars; one that was named may be shared.
-    [ -n "$TENON_AOT" ] || rm -f "$folder"/*.aot "$folder"/util/*.aot
-    mkdir -p "$folder/util"
-    mv "$work"/util/*.aot "$folder/util"
+    [ -n "$TENON_AOT" ] || rm -f "$folder"/*.aot
     mv "$work/aot" "$1"
     echo "tenon: later starts use $1"
 }

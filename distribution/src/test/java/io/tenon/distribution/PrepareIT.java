@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.CommandResult;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +48,31 @@ class PrepareIT {
     void usableCacheIsNotTrainedAgain() {
         String printed = CommandResult.of(ServerKind.image().resolve("bin/tenon").toString(), "prepare", "--if-needed").ok();
         assertTrue(printed.startsWith("tenon: starts already use " + ServerKind.image().resolve("aot")), printed);
+    }
+
+    /** The variables are those of an operator's own cluster. */
+    @Test
+    @Tag("long")
+    void missingCacheOfUtilIsAddedBesideThatOfANode() throws IOException {
+        CommandResult.of("cp", "-a", ServerKind.image().resolve("aot").toString(), folder.toString()).ok();
+        Path caches = folder.resolve("aot");
+        CommandResult.of("rm", "-r", caches.resolve("util").toString()).ok();
+        CommandResult.of(List.of(ServerKind.image().resolve("bin/tenon").toString(), "prepare", "--if-needed"),
+                Map.of("TENON_AOT", caches.toString(), "ETCDCTL_USER", "root"), "").ok();
+        assertTakesClasses(ServerKind.image(), Map.of("TENON_AOT", caches.toString()));
+        CommandResult.of("diff", "--recursive", "--brief", "--exclude=util", caches.toString(), ServerKind.image().resolve("aot").toString()).ok();
+    }
+
+    @Test
+    void utilRunsWithADamagedCacheAndWithoutSharing() throws IOException {
+        CommandResult.of("cp", "-a", ServerKind.image().resolve("aot/util").toString(), folder.toString()).ok();
+        try (Stream<Path> files = Files.list(folder.resolve("util")); var cache = FileChannel.open(files.findAny().orElseThrow(), StandardOpenOption.WRITE)) {
+            cache.write(ByteBuffer.allocate(1 << 20), 1 << 20);
+        }
+        for (Map<String, String> environment : List.of(Map.of("TENON_AOT", folder.toString()), Map.of("TENON_UTIL_OPTS", "-Xshare:off"))) {
+            String printed = CommandResult.of(List.of(ServerKind.image().resolve("bin/tenon").toString(), "util", "version"), environment, "").ok();
+            assertTrue(printed.startsWith("etcdutl version: "), printed);
+        }
     }
 
     /** The option that no JVM has ends the training at its first member, and must not count as a sign of a usable cache. */
