@@ -86,7 +86,7 @@ final class MvStoreView extends HeldView<BucketStore.Snapshot> {
             int place = firstAbove(page, key);
             long position = page.getChildPagePos(place);
             if (DataUtils.isPageSaved(position) && DataUtils.isLeafPosition(position)) {
-                return UncachedLeaf.largeValue(snapshot.store().file().page(position), key);
+                return UncachedLeaf.largeValue(snapshot.store().file().nextPage(position), key);
             }
             page = child(snapshot.store(), page, place);
         }
@@ -234,7 +234,7 @@ final class MvStoreView extends HeldView<BucketStore.Snapshot> {
         private UncachedLeaf uncachedLeaf(long position) {
             UncachedLeaf leaf;
             try {
-                leaf = UncachedLeaf.read(store.file().page(position));
+                leaf = UncachedLeaf.read(store.file().nextPage(position));
             } catch (RuntimeException failure) {
                 throw readFailed(failure);
             }

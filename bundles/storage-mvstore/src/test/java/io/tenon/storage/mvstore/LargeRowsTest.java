@@ -23,13 +23,17 @@ import io.tenon.testkit.storage.TestBatch;
 import io.tenon.wire.mvccpb.KeyValue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -217,6 +221,59 @@ class LargeRowsTest {
             assertEquals(ROWS + 1, Heads.of(view));
             assertTrue(readBytes.get() < session.size().allocatedBytes() / 4, readBytes + " bytes were read of " + session.size());
             check(session);
+        }
+    }
+
+    /** Rows that fill half a block. Returns one in their middle. */
+    private byte[] fillWithShortRows(EngineSession session) throws EngineException {
+        List<byte[]> rows = Stream.generate(() -> row(LargeRow.MIN_VALUE_BYTES, LargeRow.MIN_VALUE_BYTES)).limit(ROWS).toList();
+        TestBatch batch = TestBatch.batch();
+        for (int number = 0; number < ROWS; number++) {
+            batch.put(Bucket.KEY, key(number), rows.get(number));
+        }
+        commit(session, batch);
+        return rows.get(ROWS / 2);
+    }
+
+    @Test
+    void neighboursShareAReadAndScatteredRowsReadLittle() throws Exception {
+        try (EngineSession session = open("store")) {
+            fillWithShortRows(session);
+            try (EngineView view = session.view()) {
+                readBytes.set(0);
+                IntStream.range(0, ROWS).forEach(number -> assertTrue(view.get(Bucket.KEY, key(number)).isPresent()));
+                assertTrue(readBytes.get() < 3L * ROWS * LargeRow.MIN_VALUE_BYTES / 2, readBytes + " bytes in order");
+                readBytes.set(0);
+                IntStream.range(0, ROWS).forEach(number -> assertTrue(view.get(Bucket.KEY, key(number * 37 % ROWS)).isPresent()));
+                assertTrue(readBytes.get() < 5L * ROWS * LargeRow.MIN_VALUE_BYTES, readBytes + " scattered bytes");
+            }
+            check(session);
+        }
+    }
+
+    @Test
+    void damageFailsOnlyTheRowsOfItsBlock() throws Exception {
+        try (EngineSession session = open("store")) {
+            String middle = new String(fillWithShortRows(session), 100, 16, StandardCharsets.ISO_8859_1);
+            try (Stream<Path> files = Files.list(temp.resolve("store"))) {
+                for (Path file : files.toList()) {
+                    int at = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(middle);
+                    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                        channel.write(ByteBuffer.allocate(at < 0 ? 0 : middle.length()), Math.max(0, at));
+                    }
+                }
+            }
+            int failed = 0;
+            try (EngineView view = session.view()) {
+                for (int number = 0; number < ROWS; number++) {
+                    try {
+                        assertTrue(view.get(Bucket.KEY, key(number)).isPresent());
+                    } catch (EngineCorruptException damage) {
+                        failed++;
+                    }
+                }
+            }
+            assertTrue(failed >= 1 && failed <= 4, failed + " rows have failed");
         }
     }
 

@@ -45,6 +45,7 @@ public final class BlockFileStore extends RandomAccessStore {
     private final OpenPlan openPlan;
     private final boolean synced;
     private final EarlySync early;
+    private final PageReadAhead readAhead = new PageReadAhead(this);
     private volatile long unsyncedBytes;
     private boolean opening = true;
     /** The version of the newest chunk whose commit has returned: now, and at the last sync. MVStore also syncs in the middle of a commit. */
@@ -335,6 +336,19 @@ public final class BlockFileStore extends RandomAccessStore {
      * @param page its position, in a referenced state
      */
     public ByteBuffer page(long page) {
+        return page(page, (chunk, start, length, _) -> readFully(chunk, start, length));
+    }
+
+    /** As {@link #page(long)}, for a reader that may go on with the next pages. The bytes may be those of an earlier read, and must not be changed. */
+    public ByteBuffer nextPage(long page) {
+        return page(page, readAhead::read);
+    }
+
+    private interface PageSource {
+        ByteBuffer read(SFChunk chunk, long start, int length, long chunkEnd);
+    }
+
+    private ByteBuffer page(long page, PageSource source) {
         SFChunk chunk = getChunks().get(DataUtils.getPageChunkId(page));
         if (chunk == null) {
             throw blocks.corrupt("has no chunk " + DataUtils.getPageChunkId(page));
@@ -345,7 +359,7 @@ public final class BlockFileStore extends RandomAccessStore {
         if (length == DataUtils.PAGE_LARGE) {
             length = readFully(chunk, start, Integer.BYTES).getInt();
         }
-        return readFully(chunk, start, (int) Math.min(length, end - start));
+        return source.read(chunk, start, (int) Math.min(length, end - start), end);
     }
 
     @Override
