@@ -22,6 +22,17 @@ choose_util_class_path() {
     done
 }
 
+# Sets util_cache to the AOT cache of "tenon util", or to nothing. Its name ends with its checksum, because a damaged one would crash the tool that is needed
+# after trouble with a disk. The JVM's own check takes half as long as a whole command. $1: folder of the Java, $2: folder of the caches
+find_util_cache() {
+    choose_util_class_path
+    take_fingerprint "$1"
+    for util_cache in "$2/util/$fingerprint"-*.aot; do
+        [ -r "$util_cache" ] && sum=$(cksum <"$util_cache") && [ "${util_cache##*-}" = "${sum%% *}.aot" ] && return
+    done
+    util_cache=
+}
+
 # Sets fingerprint to a number that stands for a JVM and for the content of all jars of the class path. The JVM itself would run the cached classes of a
 # jar that was replaced under its name (JDK-8377932). $1: folder of the Java
 take_fingerprint() {

@@ -115,12 +115,15 @@ prepare_util() {
     # A folder of its own has what was learned from older jars; one that was named may be shared.
     [ -n "$TENON_AOT" ] || rm -f "$folder"/util/*.aot
     mkdir -p "$folder/util"
-    mv "$1"/util/*.aot "$folder/util"
+    for made in "$1"/util/*.aot; do
+        sum=$(cksum <"$made") || prepare_fail "this Java keeps no classes of tenon util" "$1/load.log"
+        mv "$made" "$folder/util/$(basename "$made" .aot)-${sum%% *}.aot"
+    done
 }
 
 # $1: the folder of the caches
 prepare_has_util() {
-    (choose_util_class_path && take_fingerprint "${java%/bin/java}" && [ -s "$1/util/$fingerprint.aot" ])
+    (find_util_cache "${java%/bin/java}" "$1" && [ -n "$util_cache" ])
 }
 
 # $1: what happened, $2: file that tells more
