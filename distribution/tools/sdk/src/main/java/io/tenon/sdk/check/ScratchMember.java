@@ -37,7 +37,9 @@ import java.util.zip.ZipEntry;
 
 /** A sole member on loopback with a {@link MemberInspector}. One thread drives it, another one calls {@link #requireNoFault}, and any may send requests. */
 final class ScratchMember {
-    private static final Pattern FAULT = Pattern.compile("an added bundle has a fault|fatal error|bundle rolled back|deploy .*state=(failed|refused)");
+    /** {@link LeakVerdict} judges the leaked threads at the end, because the author may accept them. A slow member reports them earlier. */
+    private static final Pattern FAULT = Pattern.compile(
+            "an added bundle has a fault(?! bundle=\\S+ kind=leaked_thread )|fatal error|bundle rolled back|deploy .*state=(failed|refused)");
     /** Longer than the member takes to name a bundle that blocks or does not answer. */
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(25);
     /** For a path of the bundle that may serve long polls. */
