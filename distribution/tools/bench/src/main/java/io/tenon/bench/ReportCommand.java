@@ -30,7 +30,9 @@ final class ReportCommand implements Callable<Integer> {
                     "interfaces --rounds %1$d"),
             new Section("An idle member", "A new member with TLS, 30 s after its start. Private memory is the resident memory that no file backs.",
                     "start --tls --members 1 --idle 30 --rounds %1$d"),
-            new Section("A restart on a core of its own", "225 requests of a control plane each second, with TLS. CPU is that of the restarted member.",
+            new Section("A restart on a core of its own", """
+                    225 requests of a control plane each second, with TLS. CPU is that of the restarted member.
+                    Tenon has to follow the version of the baseline from its first start, by `--tenon-compat`.""",
                     "restart --pods 1000 --nodes 500 --load 0.15 --compact-every 30 --windows 1 --warmup-requests 30000 --rounds %1$d"),
             new Section("Control plane, three members", "New clusters with 0.3 GB of pods and a fifth of the requests of 5,000 nodes. Lower is better.",
                     "control-plane --pods 30000 --load 0.2 --seconds 15 --compact-every 5 --rounds %1$d"),
