@@ -1,4 +1,4 @@
-# Builds and publishes the release of a tag. docs/releasing.md has the steps that come before the first tag.
+# Builds and publishes the release of a tag. docs/internals/releasing.md has the steps that come before the first tag.
 name: release
 
 on:
@@ -43,7 +43,7 @@ jobs:
           persist-credentials: false
       - name: Check that the README names the addresses
         run: |
-          jq -e .url distribution/release/settings.json || { echo "::error::Run 'release configure' before tagging: see docs/releasing.md"; exit 1; }
+          jq -e .url distribution/release/settings.json || { echo "::error::Run 'release configure' before tagging: see docs/internals/releasing.md"; exit 1; }
       - uses: actions/setup-java@v5
         with:
           distribution: temurin

@@ -1,4 +1,4 @@
-# Sourced by ./release: the licences of a release, and the bill of materials of its image. docs/licenses.md describes both.
+# Sourced by ./release: the licences of a release, and the bill of materials of its image. docs/internals/licenses.md describes both.
 : "${work:?}"
 declare -A option
 declare sources built version
@@ -9,7 +9,7 @@ unpack_image_notices() {
     layer=$(tar -xOf "$image" manifest.json | jq -r '.[0].Layers[0]')
     mkdir -p "$work/image-notices"
     tar -xOf "$image" "$layer" | tar -xz -C "$work/image-notices" ./etc/os-release ./usr/share/{doc,common-licenses} ./var/lib/dpkg/status.d
-    [ ! -e "$missing" ] || fail "etcdctl contains code without a notice: $(paste -sd ' ' "$missing"); see docs/licenses.md"
+    [ ! -e "$missing" ] || fail "etcdctl contains code without a notice: $(paste -sd ' ' "$missing"); see docs/internals/licenses.md"
 }
 
 collect_licenses() {

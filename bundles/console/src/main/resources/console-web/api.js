@@ -1,4 +1,4 @@
-// Calls the JSON API of the node (docs/console-api.md). Events on the window tell the app whether the node answers, and whether a login is needed.
+// Calls the JSON API of the node (docs/reference/console-api.md). Events on the window tell the app whether the node answers, and whether a login is needed.
 
 export class ApiError extends Error {
   /** @param status of HTTP; 0 if the node has not answered */

@@ -36,7 +36,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpStatus;
 
-/** All routes of the JSON API, with the right that each needs. {@code docs/console-api.md} describes them. Thread-safe. */
+/** All routes of the JSON API, with the right that each needs. {@code docs/reference/console-api.md} describes them. Thread-safe. */
 final class ConsoleApi {
     private static final String GET = "GET";
     private static final String POST = "POST";

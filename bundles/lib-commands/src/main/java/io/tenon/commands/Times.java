@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /**
  * Reads the points in time of Tenon's own commands: {@code now}, {@code 10 minutes ago}, {@code 02:55}, {@code yesterday 14:02}, a date, RFC 3339,
- * and the forms in which Tenon prints times. See docs/units.md and ADR 62. Any thread may call it.
+ * and the forms in which Tenon prints times. See docs/reference/units.md and ADR 62. Any thread may call it.
  */
 public final class Times {
     /** Examples for messages and help texts. */

@@ -13,7 +13,7 @@ public final class RunTable {
     private static final String HEAD = """
             # Newest runs of the test tools
 
-            Written by `simulate --record PAGE` and `chaos --record PAGE`; see `docs/track-record.md`.
+            Written by `simulate --record PAGE` and `chaos --record PAGE`; see `docs/internals/track-record.md`.
 
             | command | date | extent | errors |
             |---|---|---|---:|

@@ -166,7 +166,7 @@ public final class Exchange implements AutoCloseable {
         return text(name).isEmpty() ? otherwise : number(name);
     }
 
-    /** A parameter that is a duration of docs/units.md, or a plain number of seconds. */
+    /** A parameter that is a duration of docs/reference/units.md, or a plain number of seconds. */
     public Duration duration(String name, Duration otherwise) {
         String text = text(name);
         return text.isEmpty() ? otherwise : Durations.parse(text.matches("[0-9]+") ? text + "s" : text).filter(duration -> !duration.isNegative())
@@ -174,7 +174,7 @@ public final class Exchange implements AutoCloseable {
                         + Durations.advice(text)));
     }
 
-    /** A parameter that is a time of docs/units.md, or any plain number of milliseconds since 1970. */
+    /** A parameter that is a time of docs/reference/units.md, or any plain number of milliseconds since 1970. */
     public Instant time(String name, Instant otherwise) {
         String text = text(name);
         if (text.matches("[0-9]{1,18}")) {

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Asks a node for everything that etcd serves, and compares {@code docs/compatibility.md} with the answers. With {@code -Dtenon.docs.rewrite=true} it writes
+ * Asks a node for everything that etcd serves, and compares {@code docs/reference/compatibility.md} with the answers. With {@code -Dtenon.docs.rewrite=true} it writes
  * the page.
  */
 class CompatibilityPageIT {
-    private static final Path PAGE = Path.of("../../../docs/compatibility.md");
+    private static final Path PAGE = Path.of("../../../docs/reference/compatibility.md");
     private static final long TIMEOUT_MILLIS = 4000;
     private static final String SERVED = "served";
     /** Paths and notes about them; the port for metrics serves those whose note says so. */
@@ -66,13 +66,13 @@ class CompatibilityPageIT {
         if (Boolean.getBoolean("tenon.docs.rewrite")) {
             Files.writeString(PAGE, text);
         }
-        assertEquals(text, Files.readString(PAGE), "docs/compatibility.md is not up to date; -Dtenon.docs.rewrite=true writes it");
+        assertEquals(text, Files.readString(PAGE), "docs/reference/compatibility.md is not up to date; -Dtenon.docs.rewrite=true writes it");
     }
 
     private static String page(TenonServer server) throws Exception {
         var page = new ArrayList<>(List.of("# Methods and paths of etcd", "",
                 "A test asks a running node for each of these, and compares this page with the answers. Flags, variables and keys of the configuration file are in",
-                "[flags.md](flags.md). [Differences from etcd](differences.md) lists where answers differ.", "", "## gRPC and the JSON gateway", "",
+                "[flags.md](flags.md). [Differences from etcd](../differences.md) lists where answers differ.", "", "## gRPC and the JSON gateway", "",
                 "| method | gateway | since | |", "|---|---|---|---|"));
         try (RawCalls calls = new RawCalls(server.endpoint()); GatewayClient gateway = new GatewayClient(server)) {
             Map<String, CompletableFuture<String>> states = new LinkedHashMap<>();

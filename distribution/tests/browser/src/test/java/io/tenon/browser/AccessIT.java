@@ -102,9 +102,9 @@ class AccessIT {
         return Integer.parseInt(answer.split(" ", 3)[1]);
     }
 
-    /** The requests of {@code docs/console-api.md} that need one of these rights. */
+    /** The requests of {@code docs/reference/console-api.md} that need one of these rights. */
     private static List<String> documented(String... rights) throws IOException {
-        Matcher rows = DOCUMENTED.matcher(Files.readString(Path.of("../../../docs/console-api.md")));
+        Matcher rows = DOCUMENTED.matcher(Files.readString(Path.of("../../../docs/reference/console-api.md")));
         List<String> requests = rows.results().filter(row -> List.of(rights).contains(row.group(3))).map(row -> row.group(1) + " /api/" + row.group(2))
                 .toList();
         assertFalse(requests.isEmpty());

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A type of {@code kernel/api} is used by the kernel, is a contract, is shown to authors in {@code docs/java-api.md}, or is needed by such a type (ADR 78). A
+ * A type of {@code kernel/api} is used by the kernel, is a contract, is shown to authors in {@code docs/reference/java-api.md}, or is needed by such a type (ADR 78). A
  * contract is an interface that one module implements and another one uses. The test reads the compiled classes, so a comment or a test is not a use.
  */
 @Tag("smoke")
@@ -77,7 +77,7 @@ class KernelApiIT {
                 }
             }
         }
-        shown = Pattern.compile("`(\\w+)`").matcher(Files.readString(tree.root().resolve("docs/java-api.md"))).results().map(name -> name.group(1))
+        shown = Pattern.compile("`(\\w+)`").matcher(Files.readString(tree.root().resolve("docs/reference/java-api.md"))).results().map(name -> name.group(1))
                 .collect(toSet());
     }
 

@@ -68,7 +68,7 @@ class LinkTest {
         for (String link : LINK.matcher(CODE_SPAN.matcher(prose(page)).replaceAll("")).results().map(found -> found.group(1)).toList()) {
             String[] parts = link.split("#", 2);
             Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]).normalize();
-            boolean allowed = SHIPPED.contains(root.relativize(target).getName(0).toString()) || (page.endsWith("docs/tour.md") && link.endsWith(".java"));
+            boolean allowed = SHIPPED.contains(root.relativize(target).getName(0).toString()) || (page.endsWith("docs/internals/tour.md") && link.endsWith(".java"));
             boolean exists = Files.exists(target) && allowed;
             if (!exists || (parts.length == 2 && !anchors(target).contains(parts[1]))) {
                 broken.add(link);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ProseTest {
     private static final int LINE_MAX = 120;
     /** Written by {@code CompatibilityPageIT} and {@code FlagsPageTest}. */
-    private static final Set<String> GENERATED = Set.of("docs/compatibility.md", "docs/flags.md");
+    private static final Set<String> GENERATED = Set.of("docs/reference/compatibility.md", "docs/reference/flags.md");
     /** A line that is a link or a command and nothing else, perhaps as an item of a list. */
     private static final Pattern LINK = Pattern.compile("\\s*([*-] )?(\\[.*\\]\\(\\S*\\)|`[^`]*`)");
 

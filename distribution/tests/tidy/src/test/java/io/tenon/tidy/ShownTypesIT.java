@@ -53,7 +53,7 @@ class ShownTypesIT {
         Map<String, List<String>> exposed = exposedByType(ENGINE_LIBRARY);
         Deque<String> open = new ArrayDeque<>(exposed.keySet());
         exposed.putAll(ofApi);
-        List<String> names = find("`(\\w+)`", Files.readString(tree.root().resolve("docs/java-api.md")));
+        List<String> names = find("`(\\w+)`", Files.readString(tree.root().resolve("docs/reference/java-api.md")));
         ofApi.keySet().stream().filter(type -> names.contains(type.substring(type.lastIndexOf('.') + 1))).forEach(open::add);
         for (Path source : tree.sources()) {
             if (EXAMPLES.matcher(tree.root().relativize(source).toString()).matches()) {

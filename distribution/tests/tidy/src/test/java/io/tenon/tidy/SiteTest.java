@@ -109,7 +109,7 @@ class SiteTest {
         }
         assertTrue(types.contains("io.tenon.mapengine.OrderedMap"), types.toString());
         types.removeIf(type -> Files.exists(site.resolve("javadoc/" + type.replace('.', '/') + ".html")));
-        assertEquals(List.of(), types, "list these in docs/java-api.md");
+        assertEquals(List.of(), types, "list these in docs/reference/java-api.md");
         assertFalse(Files.exists(site.resolve("javadoc/io/tenon/api/config/FlagTable.html")));
     }
 

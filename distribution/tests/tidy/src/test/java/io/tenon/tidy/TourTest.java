@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Each section of {@code docs/tour.md} names one test that {@code distribution/tests/run} finds. {@link LinkTest} checks the links to sources. */
+/** Each section of {@code docs/internals/tour.md} names one test that {@code distribution/tests/run} finds. {@link LinkTest} checks the links to sources. */
 class TourTest {
     private static final Pattern SECTION = Pattern.compile("(?m)^## ");
     private static final Pattern COMMAND = Pattern.compile("`distribution/tests/run '?([^`']+)'?`");
@@ -21,7 +21,7 @@ class TourTest {
     void eachSectionNamesOneExistingTest() throws IOException {
         SourceTree tree = SourceTree.here();
         List<Path> sources = tree.sources();
-        List<String> sections = SECTION.splitAsStream(Files.readString(tree.root().resolve("docs/tour.md"))).skip(1).toList();
+        List<String> sections = SECTION.splitAsStream(Files.readString(tree.root().resolve("docs/internals/tour.md"))).skip(1).toList();
         List<String> complaints = new ArrayList<>();
         for (String section : sections) {
             List<String> names = COMMAND.matcher(section).results().map(found -> found.group(1)).toList();

@@ -69,7 +69,7 @@ final class ReportCommand implements Callable<Integer> {
             description = "first the server to measure, then the baselines. The last one should be etcd")
     private List<String> servers;
 
-    @Option(names = "--output", required = true, paramLabel = "PAGE", description = "the page to write, such as docs/performance-figures.md")
+    @Option(names = "--output", required = true, paramLabel = "PAGE", description = "the page to write, such as docs/reference/performance-figures.md")
     private Path output;
 
     @Option(names = "--rounds", defaultValue = "3", description = "times each load is run on each server (default: ${DEFAULT-VALUE})")

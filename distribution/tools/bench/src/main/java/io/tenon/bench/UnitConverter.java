@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads an option that counts a unit, such as seconds: a plain number, or a duration or size of docs/units.md that is a whole number of that unit. */
+/** Reads an option that counts a unit, such as seconds: a plain number, or a duration or size of docs/reference/units.md that is a whole number of that unit. */
 abstract sealed class UnitConverter implements ITypeConverter<Integer> {
     private final String unit;
     private final long baseUnits;

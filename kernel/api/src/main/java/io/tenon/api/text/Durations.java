@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /**
  * Reads the durations of Tenon's own flags and commands: {@code 500ms}, {@code 1h30m}, {@code 1.5h}, {@code 2w}, {@code 10 minutes},
  * {@code 1,250 ms}, {@code PT5S} or {@code 0}, in any case. Only the unit {@code M} is refused, because other programs read it as months. The grammar
- * includes that of Go. See docs/units.md and ADR 62. Any thread may call it.
+ * includes that of Go. See docs/reference/units.md and ADR 62. Any thread may call it.
  */
 public final class Durations {
     /** Examples for messages and help texts. */

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /**
  * Reads the sizes of Tenon's own flags and commands: {@code 1048576}, {@code 64MiB}, {@code 5.3 GiB}, {@code 64Mi}, {@code 64m} or {@code 25 kB},
- * in any case. Only kB, MB, GB and so on are powers of 1000. See docs/units.md and ADR 62. Any thread may call it.
+ * in any case. Only kB, MB, GB and so on are powers of 1000. See docs/reference/units.md and ADR 62. Any thread may call it.
  */
 public final class Sizes {
     /** Examples for messages and help texts. */

@@ -25,10 +25,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Compares {@code docs/flags.md} with the table of flags. With {@code -Dtenon.docs.rewrite=true} it writes the page instead. */
+/** Compares {@code docs/reference/flags.md} with the table of flags. With {@code -Dtenon.docs.rewrite=true} it writes the page instead. */
 @ExtendWith(ShippedFlags.class)
 class FlagsPageTest {
-    private static final Path PAGE = Path.of("../../../docs/flags.md");
+    private static final Path PAGE = Path.of("../../../docs/reference/flags.md");
     /** One line each for identity, addresses, paths and bootstrapping. The last one includes the flags that act only during a start. */
     private static final Pattern NO_SETTING = Pattern.compile("name|(peer-)?auto-tls|self-signed-cert-validity"
             + "|.*-urls?|.*-address|socket-reuse-port"
@@ -37,7 +37,7 @@ class FlagsPageTest {
     private static final String HEAD = """
             # Flags
 
-            Generated from the table of flags and from those that the bundles [declare](extending.md#flags), and compared by a test (`distribution/tests/run FlagsPageTest -Dtenon.docs.rewrite=true` updates it).
+            Generated from the table of flags and from those that the bundles [declare](../extending.md#flags), and compared by a test (`distribution/tests/run FlagsPageTest -Dtenon.docs.rewrite=true` updates it).
 
             Tenon accepts the flags of etcd 3.5 to 3.8, whichever version it follows. A flag that it does not support is refused with a line that names the alternative; a flag without effect is logged.
 
@@ -59,9 +59,9 @@ class FlagsPageTest {
               client-cert-auth: true
             ```
 
-            A key is the flag's name, unless the tables give another one; `a: b` is the key `b` in the section `a`. Unknown keys are logged. The file may have up to 1 MiB. Tenon accepts [more notations of values](differences.md#configuration) than etcd, and its own flags take [units](units.md) such as `7d` and `64MiB`.
+            A key is the flag's name, unless the tables give another one; `a: b` is the key `b` in the section `a`. Unknown keys are logged. The file may have up to 1 MiB. Tenon accepts [more notations of values](../differences.md#configuration) than etcd, and its own flags take [units](units.md) such as `7d` and `64MiB`.
 
-            A **live** flag can [change while the member runs](bundles.md#changing-flags). The column also names the bundles that restart for that.
+            A **live** flag can [change while the member runs](../bundles.md#changing-flags). The column also names the bundles that restart for that.
 
             The versions after a default are those of etcd that have the flag, or this default. 3.8 stands for its development version 3.8.0-alpha.0.
             """;
@@ -71,7 +71,7 @@ class FlagsPageTest {
         if (Boolean.getBoolean("tenon.docs.rewrite")) {
             Files.writeString(PAGE, page());
         }
-        assertEquals(page(), Files.readString(PAGE), "docs/flags.md is not up to date; -Dtenon.docs.rewrite=true writes it");
+        assertEquals(page(), Files.readString(PAGE), "docs/reference/flags.md is not up to date; -Dtenon.docs.rewrite=true writes it");
     }
 
     private static String page() {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 /** {@code chaos updates}. */
 @Command(name = "updates", mixinStandardHelpOptions = true, sortOptions = false, description = {
     "Starts the members of the soak test with a light load, updates the bundles of one follower without a pause, and prints its memory. "
-            + "It fails if that does not level off, as with the locks that Java 25 leaks (see docs/track-record.md). It needs root.",
+            + "It fails if that does not level off, as with the locks that Java 25 leaks (see docs/internals/track-record.md). It needs root.",
     "",
     "The members inherit variables such as MALLOC_ARENA_MAX. TENON_JAVA_OPTS=-XX:NativeMemoryTracking=off leaves out the categories of native memory.",
     ""}, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {"0:no error was found", "1:an error was found", "2:bad arguments, or an unfit machine"})
