@@ -18,6 +18,7 @@ import java.util.Optional;
 
 /** Keeps a restored Service from sharing a cluster IP or a node port with another one, now and later. Used once, by one thread. */
 final class ServiceAddresses {
+    private static final String WITHOUT_ADDRESS = "apply the output of history --yaml without clusterIP, clusterIPs and nodePort";
     /** Current versions of Kubernetes record IPs in IPAddress objects, and leave the last two bitmaps empty. */
     private static final List<String> BITMAPS = List.of("servicenodeports", "serviceips", "secondaryserviceips");
     private static final String SERVICE_CIDRS = "servicecidrs";
@@ -60,7 +61,8 @@ final class ServiceAddresses {
                     .map(ObjectFacts.Link::key))
                     .filter(holder -> !holder.equals(service.key()));
             if (other.isPresent()) {
-                service.conflict((isPort ? "its node port " : "its cluster IP ") + address + " belongs to Service " + other.get().path() + " now");
+                service.conflict((isPort ? "its node port " : "its cluster IP ") + address + " belongs to Service " + other.get().path()
+                        + " now; delete that Service, or " + WITHOUT_ADDRESS);
                 return;
             }
             Optional<String> obstacle = planned.containsKey(address) ? Optional.of("goes to Service " + planned.get(address).path())
@@ -79,7 +81,7 @@ final class ServiceAddresses {
 
     private Optional<String> outsideOf(String bitmap, String address) {
         return keys.get(ObjectKey.clusterWide("ranges", bitmap).bytes()).flatMap(stored -> RangeAllocation.rangeWithout(stored.getValue(), address))
-                .map(range -> "is outside of the cluster's range " + range);
+                .map(range -> "is outside of the cluster's range " + range + "; " + WITHOUT_ADDRESS);
     }
 
     /** Kubernetes before 1.33 has no ServiceCIDRs, but a bitmap for each family of addresses. */

@@ -187,9 +187,11 @@ class RestorePlannerTest {
         namespaceExists();
         deleted("services/specs/shop/web", SERVICE);
         cluster.put("services/specs/keep/dup", SERVICE.replace("10.0.0.7", "10.0.0.8"));
-        assertEquals(List.of("CONFLICT Service: its node port 30080 belongs to Service keep/dup now"), unwritten(undo()));
+        assertEquals(List.of("CONFLICT Service: its node port 30080 belongs to Service keep/dup now; delete that Service, or "
+                + "apply the output of history --yaml without clusterIP, clusterIPs and nodePort"), unwritten(undo()));
         cluster.put("services/specs/keep/dup", SERVICE.replace("30080", "30081"));
-        assertEquals(List.of("CONFLICT Service: its cluster IP 10.0.0.7 belongs to Service keep/dup now"), unwritten(undo()));
+        assertEquals(List.of("CONFLICT Service: its cluster IP 10.0.0.7 belongs to Service keep/dup now; delete that Service, or "
+                + "apply the output of history --yaml without clusterIP, clusterIPs and nodePort"), unwritten(undo()));
     }
 
     @Test
