@@ -1,2 +1,2 @@
-/** The web console: when its ports open, and the table of its API. The pages are in {@code console-web}; {@code docs/console.md} is the manual. */
+/** The web console: when its ports open, and the table of its API. The pages are in {@code console-web}; {@code docs/shell.md} is the manual. */
 package io.tenon.console;

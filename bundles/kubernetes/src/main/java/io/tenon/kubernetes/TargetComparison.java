@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * Compares the objects of a span with their state at its start (ADR 67). It does not know what a plan has decided. Each difference that it accepts is a row of
- * the table "What may differ" in docs/kubernetes.md. An accepted difference is still listed, unless it is routine, because no rule can tell whether it matters
+ * the table "What may differ" in docs/undo.md. An accepted difference is still listed, unless it is routine, because no rule can tell whether it matters
  * to the operator. Used once, by one thread.
  */
 final class TargetComparison {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares the sample output of the manual's page on Kubernetes with that of a real control plane. */
+/** Compares the sample output for Kubernetes in docs/undo.md with that of a real control plane. */
 @Tag("long")
 class KubernetesPageIT {
     @TempDir
@@ -31,7 +31,7 @@ class KubernetesPageIT {
             plane.await("the object that a controller adds", "-n", "shop", "get", "configmap/kube-root-ca.crt");
             plane.ok("delete", "namespace", "shop");
             new Terminal(folder, UnaryOperator.identity(), Map.of("ETCD_DATA_DIR", node.dataDirectory().toString()))
-                    .runSamples(folder, "docs/kubernetes.md", "Something was deleted with kubectl");
+                    .runSamples(folder, "docs/undo.md", "Something was deleted with kubectl");
         }
     }
 }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * Judges an undo by dumps of kubectl alone: an object is as it was, or the command has named it. It accepts the rows of "What may differ" in
- * docs/kubernetes.md.
+ * docs/undo.md.
  *
  * @param damaged the cluster just before the undo
  * @param answer  of {@code undo --json}

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /** One seed of {@link SeededUndoIT}. Its phases are called in the order of this file, by one thread at a time. */
 final class UndoSeed {
-    /** A span includes the whole seconds of its limits, and a write may be recorded a second late (docs/shell.md). */
+    /** A span includes the whole seconds of its limits, and a write may be recorded a second late (docs/undo.md). */
     private static final long SECOND_MILLIS = 1_000;
     private static final String WAIT = " --wait 3s";
 

@@ -28,11 +28,11 @@ class SamplesIT {
             awaitShell(node, "at revision 1", "top", "deleted", "backup");
             terminal.run(folder, "for key in api db web; do etcdctl put /app/$key v1; done; for n in 1 2 3 4 5; do etcdctl get --prefix /jobs/; done");
             check("docs/load.md", "Who causes the load");
-            check("docs/operating.md", "Protection against mass deletes");
+            check("docs/undo.md", "Protection against mass deletes");
             terminal.run(folder, "etcdctl del --prefix /app/; etcdctl put /app/api v2");
             awaitOutput("cat default.etcd/member/tenon/audit/*.jsonl", "\"revision\":6");
             check("docs/audit.md", "Audit log");
-            check("docs/shell.md", "`deleted` and `undelete`: keys that come back");
+            check("docs/undo.md", "Keys were deleted");
             awaitShell(node, "to now (revision 6)", "backup verify", "backup");
             check("docs/backup.md", "Turning it on");
             check("docs/engines.md", "On one member");
