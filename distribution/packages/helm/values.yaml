@@ -57,7 +57,7 @@ extraVolumeMounts: []
 setup:
   # A Job makes the missing Secrets, and records that the cluster was bootstrapped. Its Role allows that in this namespace.
   enabled: true
-  # Raise peer or client by one to replace that authority of the generated Secrets. docs/secrets.md has the steps.
+  # Raise peer or client by one to replace that authority of the generated Secrets. docs/clusters.md has the steps.
   rotation:
     peer: 0
     client: 0
@@ -130,7 +130,7 @@ persistence:
   # Empty for the default class.
   storageClass: ""
 
-# Encrypts the data on the volumes. docs/secrets.md has the steps to turn it on, to rotate the key, and to turn it off.
+# Encrypts the data on the volumes. docs/clusters.md has the steps to turn it on, to rotate the key, and to turn it off.
 encryption:
   # A Secret whose entries are keys of 32 random bytes. The chart never makes it: keep a copy, because the data are lost without the key.
   existingSecret: ""

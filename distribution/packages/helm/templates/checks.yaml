@@ -35,7 +35,7 @@
 {{- $tls := .Values.tls -}}
 {{- /* A generated Secret is no default here: a rendering without access to the cluster would end the renewals of a release whose peers have this issuer. */ -}}
 {{- if and $tls.peer.enabled (not $tls.peer.existingSecret) $tls.certManager.issuerRef (not $tls.certManager.peerIssuerRef) -}}
-{{- fail "tls.certManager.issuerRef is only for the client port, because every user of an issuer can act as a member. Name an issuer that signs only for the members in tls.certManager.peerIssuerRef. If the members already run with the clients' issuer, name that one first, and rotate it as docs/secrets.md says" -}}
+{{- fail "tls.certManager.issuerRef is only for the client port, because every user of an issuer can act as a member. Name an issuer that signs only for the members in tls.certManager.peerIssuerRef. If the members already run with the clients' issuer, name that one first, and rotate it as docs/clusters.md says" -}}
 {{- end -}}
 {{- if and $tls.peer.enabled $tls.client.enabled $tls.peer.existingSecret (not $tls.peer.allowedCommonName) -}}
 {{- $authorities := list -}}
@@ -55,6 +55,6 @@
 {{- /* The issuer may change while the members take their authorities from a ConfigMap, which can hold both. */ -}}
 {{- $sameTrust := and .data.trusted (eq (toString .data.trusted) (toString $.Values.tls.peer.trustedConfigMap)) -}}
 {{- if and (ne .data.authority $authority) (not (and $sameTrust (hasPrefix "issuer " .data.authority) (hasPrefix "issuer " $authority))) -}}
-{{- fail (printf "the authority of the members cannot change from %q to %q while they run, because they could not reach each other. Rotate it as docs/secrets.md says. Or uninstall the release, which keeps its volumes, and install it again" .data.authority $authority) -}}
+{{- fail (printf "the authority of the members cannot change from %q to %q while they run, because they could not reach each other. Rotate it as docs/clusters.md says. Or uninstall the release, which keeps its volumes, and install it again" .data.authority $authority) -}}
 {{- end -}}
 {{- end -}}

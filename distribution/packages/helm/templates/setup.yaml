@@ -19,7 +19,7 @@
 {{- range $use := list "peer" "client" }}
 {{- if get $rotation $use | int64 }}
 {{- if or (not (get $generated $use)) (get $.Values.tls $use).trustedConfigMap }}
-{{- fail (printf "setup.rotation.%s is only for a generated Secret without trustedConfigMap. docs/secrets.md has the steps for other certificates" $use) }}
+{{- fail (printf "setup.rotation.%s is only for a generated Secret without trustedConfigMap. docs/clusters.md has the steps for other certificates" $use) }}
 {{- end }}
 {{- $writable = append $writable (printf "%s-%s-tls" $name $use) }}
 {{- end }}

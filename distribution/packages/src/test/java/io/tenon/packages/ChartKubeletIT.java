@@ -296,7 +296,7 @@ class ChartKubeletIT extends ChartStory {
         }
     }
 
-    /** The steps of docs/bitnami.md. */
+    /** The steps of "Moving from Bitnami's etcd" in docs/clusters.md. */
     @Test
     void snapshotOfEtcdIsInstalledWithItsUsers() {
         Path snapshot = snapshotOfEtcd("old password");

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The operations of installers and backup scripts on the files of a member, as docs/installing.md lists them. */
+/** The operations of installers and backup scripts on the files of a member, as ADR 83 lists them. */
 class InstallerStepsIT {
     @TempDir
     private Path folder;

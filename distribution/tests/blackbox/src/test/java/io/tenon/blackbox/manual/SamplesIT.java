@@ -51,7 +51,7 @@ class SamplesIT {
             try (var learner = TenonServer.start(folder.resolve("watch.etcd"), both.flags("watch", "--initial-cluster-state=existing"))) {
                 openTerminal(learner);
                 awaitShell(learner, "all members have the same data", "compare --now");
-                check("docs/second-opinion.md", "From the first command to the first comparison");
+                check("docs/migration.md", "A learner beside etcd");
             }
         }
     }
