@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Makes the answers that list all leases, or the keys of one. A long list waits for its memory first (ADR 100). The apply loop then only copies it, and a
+ * Makes the answers that list all leases, or the keys of one. A long list waits for its memory first (ADR 20). The apply loop then only copies it, and a
  * worker sorts it. Called on the apply loop.
  */
 record LeaseLists(WorkerPool workers, AnswerMemory memory) {

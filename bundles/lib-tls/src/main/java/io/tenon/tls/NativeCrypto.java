@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets AWS-LC, through the Amazon Corretto Crypto Provider, compute AES-GCM and signatures for the whole JVM. The JDK's own code for them is fast only after
- * the optimizing compiler has reached it (ADR 81). The protocol of TLS and the checks of certificates stay those of the JDK and of this bundle. Thread-safe.
+ * the optimizing compiler has reached it (ADR 49). The protocol of TLS and the checks of certificates stay those of the JDK and of this bundle. Thread-safe.
  */
 public final class NativeCrypto {
     /** System property. The value {@code jdk} keeps the native library out of the process. */

@@ -216,7 +216,7 @@ public final class ClientPorts implements AutoCloseable {
 
     /**
      * Lets connections of gRPC's clients wait in the system's queue until {@link #open()}, as etcd does while it starts. These clients use no connection before
-     * its handshake. After a refused connection they would wait for several seconds more than a warm-up takes (ADR 81).
+     * its handshake. After a refused connection they would wait for several seconds more than a warm-up takes (ADR 49).
      */
     void reserve() throws ClientPortException {
         for (ListenAddress one : settings.listen().stream().filter(address -> address.services().hasGrpc()).toList()) {

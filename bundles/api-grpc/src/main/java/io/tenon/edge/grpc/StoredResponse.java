@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * The messages of a watch response whose events are in the store. The events of each message are read once to measure it, and again when it is sent, so that
- * memory holds a few at a time (ADR 93). Used by one worker at a time.
+ * memory holds a few at a time (ADR 20). Used by one worker at a time.
  */
 final class StoredResponse {
     /** Limit of the work of one call of {@link #measureSome}. */

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the heap of the watch responses that are being sent in pieces (ADR 93). A response counts until its last piece is written or its stream has ended.
+ * Limits the heap of the watch responses that are being sent in pieces (ADR 20). A response counts until its last piece is written or its stream has ended.
  * Events that several streams share count once. A stream that finds no memory waits, and holds nothing meanwhile: the watch engine reads its events again.
  *
  * <p>A connection that holds more than a little gets more only while half of the memory is free, so that one suspended program delays no other. The last

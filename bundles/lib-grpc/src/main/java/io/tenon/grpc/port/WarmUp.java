@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 
-/** Runs when the node could serve, and before its client ports open (ADR 81). A bundle registers it as a service before the client ports start. */
+/** Runs when the node could serve, and before its client ports open (ADR 49). A bundle registers it as a service before the client ports start. */
 public interface WarmUp {
     /**
      * Returns when the client ports should open, within a time that the bundle documents. Called on a thread that may block, each time that a version of the

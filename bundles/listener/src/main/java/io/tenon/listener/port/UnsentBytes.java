@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Counts the bytes of responses in the transports of all connections, until the system has taken them or their buffers are freed. Most of them are in direct
- * memory, without which no connection can read a request. Only closing a connection frees them, because the status of a call waits behind its data (ADR 93).
+ * memory, without which no connection can read a request. Only closing a connection frees them, because the status of a call waits behind its data (ADR 20).
  * The frames that a client has sent only in part count too ({@link WholeFrames}).
  *
  * <p>Above half of the limit, connections that have been stalled for {@link #STALL_TIMEOUT} are closed. Above the limit there is no time to wait for that. In

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The problems and the unfinished first attempts that a member had before a change. They do not count, because the change may be their repair (ADR 101). */
+/** The problems and the unfinished first attempts that a member had before a change. They do not count, because the change may be their repair (ADR 96). */
 record KnownProblems(List<Problem> problems, List<String> pending) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 

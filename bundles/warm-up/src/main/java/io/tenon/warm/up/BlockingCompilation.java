@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * While it is open, a thread that has made a method hot waits until the JVM's first compiler has compiled it (ADR 81). Otherwise a restart queues thousands of
+ * While it is open, a thread that has made a method hot waits until the JVM's first compiler has compiled it (ADR 49). Otherwise a restart queues thousands of
  * methods and interprets them meanwhile, and the compiler scans its whole queue for each one. The optimizing compiler is not affected. One thread.
  */
 final class BlockingCompilation implements AutoCloseable {

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps a {@link BlockingCompilation} open while a restarted member catches up and warms up (ADR 81). It has its own thread, because the JVM's management
+ * Keeps a {@link BlockingCompilation} open while a restarted member catches up and warms up (ADR 49). It has its own thread, because the JVM's management
  * classes take long to load, and the member's start must not wait for them. Thread-safe.
  */
 final class CompilerMode {

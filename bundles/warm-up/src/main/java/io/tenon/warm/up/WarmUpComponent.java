@@ -37,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warms up a voter that restarts in a busy cluster (ADR 81). A cluster is busy if its log grows. That also proves that another member serves clients, so no
+ * Warms up a voter that restarts in a busy cluster (ADR 49). A cluster is busy if its log grows. That also proves that another member serves clients, so no
  * peer has to be asked. {@link #run} is called by the thread that opens the client ports.
  */
 @Component(service = WarmUp.class, immediate = true)

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides from samples when a warm-up ends (ADR 81). It has no clock and no I/O. One thread.
+ * Decides from samples when a warm-up ends (ADR 49). It has no clock and no I/O. One thread.
  *
  * <pre>
  * a sample shows; the first row that applies counts                                                         the warm-up

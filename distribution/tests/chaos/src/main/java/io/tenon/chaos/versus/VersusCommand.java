@@ -65,7 +65,7 @@ public final class VersusCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException, RivalPair.StuckRivalException {
         checkArguments();
-        // With the JDK's ciphers, the clients would be slower than the servers (ADR 81).
+        // With the JDK's ciphers, the clients would be slower than the servers (ADR 49).
         NativeCrypto.install();
         Path folder = Files.createTempDirectory("tenon-versus");
         System.out.printf("version %s; data and logs in %s%n", EtcdVersion.tested(), folder);

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * Makes the most recent state that a damaged data directory still holds, and finds out what is missing from it. The base is the store or snapshot that
- * reaches furthest with the log's entries. Its gaps are filled from an older state, and the entries are applied. See ADR 44. Used once.
+ * reaches furthest with the log's entries. Its gaps are filled from an older state, and the entries are applied. See ADR 65. Used once.
  */
 final class Rescue {
     private static final String V2_KEYS = "keys of the v2 API, which are not copied";

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides the first entries of a member without a log, and asks the other members if necessary: a joining member learns its id, and every
- * member makes sure that it has not run before with data that is lost (ADR 45).
+ * member makes sure that it has not run before with data that is lost (ADR 44).
  */
 public sealed class FirstStart implements Bootstrap permits ConfiguredStart {
     /** Lets a member start without a log under an id that has run. */

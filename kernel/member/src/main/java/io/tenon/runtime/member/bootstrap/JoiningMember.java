@@ -78,7 +78,7 @@ record JoiningMember(NodeConfig config, BlockingPeerCalls peerCalls) {
 
     /**
      * If this member and the voters that do not answer are a quorum, they may have committed entries of which no answer knows. The start goes on,
-     * because a member that is really new may be needed to restore the quorum (ADR 45).
+     * because a member that is really new may be needed to restore the quorum (ADR 44).
      */
     private static void warnOfSilentQuorum(JoinResult result, List<BlockingPeerCalls.Response> responses) {
         Set<String> answered = resolve(responses.stream().map(BlockingPeerCalls.Response::base).toList());
