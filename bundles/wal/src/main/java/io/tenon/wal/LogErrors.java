@@ -40,7 +40,7 @@ final class LogErrors {
             return already;
         }
         if (cause instanceof MissingKeyException) {
-            return new LogException("cannot %s %s: %s. Give that key; see docs/encryption.md.".formatted(doing, path, cause.getMessage()), cause);
+            return new LogException("cannot %s %s: %s. Give that key; see docs/backup.md.".formatted(doing, path, cause.getMessage()), cause);
         }
         return new LogException("cannot %s %s: %s. Check the disk, its free space and the permissions, then start again.".formatted(
                 doing, path, cause.getMessage()), cause);

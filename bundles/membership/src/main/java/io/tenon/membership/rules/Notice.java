@@ -111,7 +111,7 @@ public record Notice(String text, Optional<Advice> advice) {
             @Override
             public String text() {
                 return "To make a separate cluster of the copies, stop them all, and rename the folder 'member' to 'member.copy' in each data directory. "
-                        + "Then run this command for one of them alone, and start them all (docs/snapshots.md): tenon util recover "
+                        + "Then run this command for one of them alone, and start them all (docs/backup.md): tenon util recover "
                         + word(directory + "/member.copy") + " --data-dir " + word(directory) + " --alone --copy --name " + word(copy.name())
                         + " --initial-advertise-peer-urls " + word(String.join(",", copy.peerUrls())) + " --initial-cluster-token " + word(copy.token());
             }

@@ -43,6 +43,7 @@ class RecoveryPageIT {
         cluster.setUp(new ManualPage("docs/production.md"), "tenon-backup-url: s3://backups/prod\ntenon-backup-delay: 1s");
         undelete();
         replaceMember();
+        restoreSnapshot();
         recoverFromBackupAlone();
         recoverFromDamagedDisksAndLaggingBackup();
         recoverManagedCluster();
@@ -67,6 +68,12 @@ class RecoveryPageIT {
         terminal.run(cluster.host(3), page.take(ONE_MEMBER));
         cluster.member(3).start();
         assertEquals("hello", cluster.greetingAt(3));
+    }
+
+    private void restoreSnapshot() {
+        awaitBackupOf(put("in a snapshot"));
+        terminal.run(cluster.workstation(), "tenon util backup restore s3://backups/prod --output backup.db");
+        terminal.run(cluster.workstation(), page.take("Restoring a snapshot"));
     }
 
     private boolean runsUnlessClusterIsUnhealthy(Block block) throws InterruptedException {

@@ -72,7 +72,7 @@ public final class ConvertCommand implements Callable<Integer> {
         MemberFolder found = new MemberFolder(directory, walDirectory);
         StorageEngine keeper = Engines.of(engine, found);
         if (keeper.keepsEtcdDatabase() && KeyRecord.read(found.engines()).describe().isPresent()) {
-            throw new CommandException(directory + " is encrypted, and " + EncryptedStore.refusal(keeper) + ". Turn encryption off first (docs/encryption.md), "
+            throw new CommandException(directory + " is encrypted, and " + EncryptedStore.refusal(keeper) + ". Turn encryption off first (docs/backup.md), "
                     + "or restore the plain result of: tenon util snapshot save FILE --data-dir " + directory + " " + GivenKeys.OPTION + " KEY");
         }
         GivenKeys keys = keyOptions.read();

@@ -35,6 +35,12 @@ import picocli.CommandLine.Spec;
 
 @Command(name = "rescue", sortOptions = false, exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:the new directory has all data", "1:nothing could be read or written", "2:data are missing, as printed"},
+        footer = {"%nNEW/lost-keys.txt, or the output if NEW is encrypted, marks the keys that may be wrong:",
+            "  lost     the key is missing",
+            "  older    the key has a value from before its last write",
+            "  deleted  the key is present, although it was deleted later",
+            "  unsure   the key comes from an older state, and may have been deleted since",
+            "The list lacks keys that occur only in lost records, and may have keys of failed requests."},
         description = "Reads what is left of a damaged data directory of Tenon or etcd: its stores, its log and its snapshots. Makes a new directory with the "
                 + "most recent state among them, on which a cluster of one member starts. If other members serve, replace this one instead. The damaged "
                 + "directory is not changed.")
