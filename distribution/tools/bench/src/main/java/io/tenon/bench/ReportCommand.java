@@ -152,7 +152,7 @@ final class ReportCommand implements Callable<Integer> {
         StringBuilder head = new StringBuilder("""
                 # Performance figures
 
-                Written by `tenon-bench report`; [Performance](performance.md) explains them. With several rounds, the order of the
+                Written by `tenon-bench report`; [Measuring](measuring.md) has the methods. With several rounds, the order of the
                 servers alternates, and a figure is the median, with the lowest and the highest round in brackets.
 
                 """);

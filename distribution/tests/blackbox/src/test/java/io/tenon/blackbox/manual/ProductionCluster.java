@@ -4,6 +4,7 @@ import io.tenon.blackbox.manual.ManualPage.Block;
 import io.tenon.harness.ManyProcessors;
 import io.tenon.harness.OperatorShell;
 import io.tenon.harness.ServerKind;
+import io.tenon.servers.Await;
 import io.tenon.servers.FreePorts;
 import io.tenon.servers.ServerProcess;
 import java.io.IOException;
@@ -91,7 +92,10 @@ final class ProductionCluster implements AutoCloseable {
         terminal.run(workstation, page.take("Configuration"));
         Block installation = page.take("Starting the members");
         Terminal.check(installation, "systemctl start --no-block tenon");
-        Terminal.check(installation, "install -m 640 -g tenon ca.crt member.crt member.key tenon.yml /etc/tenon/");
+        Terminal.check(installation, "install -m 640 -g etcd ca.crt member.crt member.key tenon.yml /etc/tenon/");
+        Block withPackage = page.take("With the Debian package");
+        Terminal.check(withPackage, "systemctl start --no-block tenon");
+        Terminal.check(withPackage, "install -m 640 -g tenon ca.crt member.crt member.key tenon.yml /etc/tenon/");
         for (int number = 1; number <= 3; number++) {
             terminal.run(Files.createDirectory(host(number)), "mkdir -p /etc/tenon /var/lib/tenon /var/backups/tenon\n"
                     + "cp ../workstation/m" + number + "/{ca.crt,member.crt,member.key,tenon.yml} /etc/tenon/\n"
@@ -100,6 +104,8 @@ final class ProductionCluster implements AutoCloseable {
                     ManyProcessors.addToFirst(number - 1, Map.of("ETCD_CONFIG_FILE", substitute("/etc/tenon/tenon.yml"))), host(number).resolve("log")));
         }
         startAll();
+        Block check = page.take("Starting the members");
+        Await.value("a healthy member", () -> terminal.attempt(host(1), check.text()), result -> result.output().contains("nothing is missing"));
         terminal.run(workstation, page.take("Starting the members"));
     }
 

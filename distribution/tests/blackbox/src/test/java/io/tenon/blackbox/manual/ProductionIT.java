@@ -47,17 +47,38 @@ class ProductionIT {
         cluster.setUp(production, "");
         checkCertificates();
         checkBackups(production);
+        terminal.run(workstation, production.take("Monitoring"));
         checkAlerts(production.take("Alerts"));
         terminal.run(host(2), production.take("Maintenance"));
+        // The next test runs this block.
+        production.take("On one machine");
         assertEquals(List.of(), production.remaining(), "blocks that no test runs");
 
         var troubleshooting = new ManualPage("docs/troubleshooting.md");
         terminal.run(host(1), troubleshooting.take("First steps"));
+        // SamplesIT runs this block.
+        troubleshooting.take("The member's problems");
         repairAlarms(troubleshooting);
         purgeKey(troubleshooting);
         terminal.run(workstation, troubleshooting.take("Moving a member to another address"));
         Await.value("the new URL", () -> etcdctl("member list"), list -> list.contains(cluster.substitute("m3, https://10.0.0.7:2380")));
         assertEquals(List.of(), troubleshooting.remaining(), "blocks that no test runs");
+    }
+
+    @Test
+    void threeMembersWithTlsRunOnOneMachine() throws IOException {
+        var page = new ManualPage("docs/production.md");
+        cluster = new ProductionCluster(folder);
+        workstation = cluster.workstation();
+        terminal = cluster.terminal();
+        terminal.run(workstation, page.take("Certificates"));
+        terminal.run(workstation, page.take("Configuration"));
+        try {
+            terminal.run(workstation, page.take("On one machine"));
+            terminal.runSamples(workstation, "docs/production.md", "Starting the members");
+        } finally {
+            terminal.attempt(workstation, "kill -9 $(cat m?/pid)");
+        }
     }
 
     private void checkCertificates() {

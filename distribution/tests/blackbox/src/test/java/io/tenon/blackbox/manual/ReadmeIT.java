@@ -112,6 +112,7 @@ class ReadmeIT {
     @Test
     void pagesWithoutTestHaveNoCommands() throws IOException {
         assertEquals(List.of(), new ManualPage("docs/differences.md").remaining());
-        assertEquals(List.of(), new ManualPage("docs/security.md").remaining());
+        // SamplesIT runs this block.
+        assertEquals(List.of("Audit log"), new ManualPage("docs/security.md").remaining().stream().map(ManualPage.Block::section).toList());
     }
 }

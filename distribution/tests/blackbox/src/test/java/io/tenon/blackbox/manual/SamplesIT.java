@@ -31,12 +31,12 @@ class SamplesIT {
             check("docs/undo.md", "Protection against mass deletes");
             terminal.run(folder, "etcdctl del --prefix /app/; etcdctl put /app/api v2");
             awaitOutput("cat default.etcd/member/tenon/audit/*.jsonl", "\"revision\":6");
-            check("docs/audit.md", "Audit log");
+            check("docs/security.md", "Audit log");
             check("docs/undo.md", "Keys were deleted");
             awaitShell(node, "to now (revision 6)", "backup verify", "backup");
             check("docs/backup.md", "Turning it on");
-            check("docs/engines.md", "On one member");
-            check("docs/shell.md", "`diag`: the member's problems");
+            check("docs/bundles.md", "Swapping the engine of one member");
+            check("docs/troubleshooting.md", "The member's problems");
         }
     }
 
