@@ -223,7 +223,8 @@ class DeployIT {
         assertTrue(reason("contract.jar")
                 .startsWith("com.example.storage 1.0.0 does not fit: it needs the contract io.tenon.spi.storage in version [9.1.0,9.2.0),"
                 + " and this node has 0."), reason("contract.jar"));
-        assertEquals("com.example.storage 1.0.0 does not fit: it needs the package org.nowhere, which no bundle of this node has", reason("package.jar"));
+        assertEquals("com.example.storage 1.0.0 does not fit: it needs the package org.nowhere, which no bundle of this node has"
+                + ": deploy the library as a bundle, or embed it", reason("package.jar"));
         assertEquals("com.example.storage 1.0.0 does not fit: it needs Tenon 99 or newer, and this node is Tenon " + VERSION, reason("newer.jar"));
         assertTrue(reason("kernel.jar").startsWith("runtime 9.9.9 needs a restart: "), reason("kernel.jar"));
         assertTrue(reason("library.jar").startsWith("lib-grpc 9.9.9 needs a restart: "), reason("library.jar"));

@@ -43,7 +43,8 @@ final class BundleUpdater {
     private static final int MOMENTS_TO_COLLECT = 10;
     private static final String INTERRUPTED = " was interrupted: the node stops";
     private static final String UNUSABLE_FLAGS = " cannot use its flags: ";
-    private static final String STILL_LEADS = " has to wait: this member is the leader, and no other member took leadership over; nothing was changed";
+    private static final String STILL_LEADS = " has to wait: this member is the leader, and no other member took leadership over; "
+            + "nothing was changed; check the other members";
 
     private final FrameworkBundles framework;
     private final BundleContents contents;

@@ -78,7 +78,7 @@ final class ImportCheck {
             }
         }
         if (!missing.isEmpty()) {
-            needs.add(packages(missing) + ", which no bundle of this node has");
+            needs.add(packages(missing) + ", which no bundle of this node has: deploy the library as a bundle, or embed it");
         }
         if (!internal.isEmpty()) {
             needs.add(packages(internal) + ", which the JDK does not export: begin Import-Package with " + joined(internal, "!"::concat, ",")
@@ -104,6 +104,7 @@ final class ImportCheck {
 
     private static String wrongVersion(String name, VersionRange wanted, Version there) {
         boolean contract = CONTRACTS.stream().anyMatch(root -> name.equals(root) || name.startsWith(root + "."));
-        return "the " + (contract ? "contract " : "package ") + name + " in version " + wanted + ", and this node has " + there;
+        return "the " + (contract ? "contract " : "package ") + name + " in version " + wanted + ", and this node has " + there
+                + (contract ? ": build the jar against this release, or upgrade the node" : "");
     }
 }

@@ -56,7 +56,7 @@ class BundleUpdaterTest extends BundleUpdaterFixture {
         node.handsOver = false;
         ChangeResult result = bundleUpdater.replace(content(jar("2.0.0", TestActivators.Good.class)));
         assertEquals(new DeployOutcome.Refused("org.a 2.0.0 has to wait: this member is the leader, and no other member took leadership over; "
-                + "nothing was changed"), result.outcome());
+                + "nothing was changed; check the other members"), result.outcome());
         assertEquals(Cause.Kind.STILL_LEADS, result.cause());
         assertFalse(node.leaving);
         assertRuns("1.0.0", bundle);

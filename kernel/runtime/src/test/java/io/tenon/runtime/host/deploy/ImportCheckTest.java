@@ -74,13 +74,15 @@ class ImportCheckTest {
 
     @Test
     void versionMismatchNamesBothVersions() {
-        assertEquals(Optional.of("does not fit: it needs the contract io.tenon.spi.storage in version [0.2.0,0.3.0), and this node has 0.1.0"),
+        assertEquals(Optional.of("does not fit: it needs the contract io.tenon.spi.storage in version [0.2.0,0.3.0), and this node has 0.1.0"
+                        + ": build the jar against this release, or upgrade the node"),
                 complaint("io.tenon.spi.storage;version=\"[0.2,0.3)\"", ""));
     }
 
     @Test
     void missingPackageIsNamed() {
-        assertEquals(Optional.of("does not fit: it needs the package org.missing, which no bundle of this node has"), complaint("org.missing", ""));
+        assertEquals(Optional.of("does not fit: it needs the package org.missing, which no bundle of this node has"
+                + ": deploy the library as a bundle, or embed it"), complaint("org.missing", ""));
         assertEquals(Optional.of("does not fit: it needs the package org.lib in version [3.0.0,4.0.0), and this node has 2.3.0"),
                 complaint("org.lib;version=\"[3,4)\"", ""));
     }
@@ -88,7 +90,7 @@ class ImportCheckTest {
     @Test
     void allNeedsAreNamedEachWithItsRemedy() {
         assertEquals(Optional.of("does not fit: it needs the package org.lib in version 3.0.0, and this node has 2.3.0"
-                        + "; it needs the packages org.a, org.b, which no bundle of this node has"
+                        + "; it needs the packages org.a, org.b, which no bundle of this node has: deploy the library as a bundle, or embed it"
                         + "; it needs the package sun.nio.ch, which the JDK does not export: begin Import-Package with !sun.nio.ch, and start the node with "
                         + "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED in TENON_JAVA_OPTS"
                         + "; it needs the modules java.desktop, java.scripting, which this Java lacks: set TENON_JAVA_HOME to a full JDK"),
