@@ -14,6 +14,8 @@ import java.util.function.UnaryOperator;
  * the isolation of views. Format: {@code docs/formats/map-engine.md}.
  *
  * <p>Each read reports a changed row. A row that the map has lost is reported only by a verified scan, as in the check of the store.
+ *
+ * <p>A slow reader, such as that of a snapshot, fails if about 400,000 rows change before it is done.
  */
 public abstract class MapEngine implements StorageEngine {
     /**

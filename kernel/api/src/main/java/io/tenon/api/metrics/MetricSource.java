@@ -7,6 +7,8 @@ import org.osgi.annotation.versioning.ConsumerType;
  *
  * <p>Counters and gauges need no type of their own: they are fields of the parts that count, a volatile number with one writer or a
  * {@link java.util.concurrent.atomic.LongAdder} with several.
+ *
+ * <p>Only {@code /metrics} reads an added source. The console's charts and the statistics of the v2 API do not.
  */
 @ConsumerType
 public interface MetricSource {

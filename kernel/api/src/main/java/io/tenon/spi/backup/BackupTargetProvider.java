@@ -6,6 +6,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Opens the targets of one kind of URL. A node finds it as an OSGi service, and {@code tenon util} by {@link java.util.ServiceLoader}. Thread-safe.
+ *
+ * <p>After any exception the backup tries again. An {@code IOException} does not count as a fault of the bundle.
  */
 @ConsumerType
 public interface BackupTargetProvider {

@@ -20,6 +20,9 @@ import org.osgi.annotation.versioning.ConsumerType;
  *
  * <p>When the service is unregistered, the kernel lets the calls go on that still wait for it, and uses none of its permits any more. It keeps the ends of
  * calls for the next filter with the same {@link #name}, within limits of time and memory, so that an update of the bundle loses none.
+ *
+ * <p>A call whose {@link #admit} never answers waits. Unless the filter {@linkplain #isStrict is strict}, the call ends after its client has given up, but not
+ * before 10 s. Renewals wait for a missing answer too, so short leases may expire.
  */
 @ConsumerType
 public interface CallFilter {

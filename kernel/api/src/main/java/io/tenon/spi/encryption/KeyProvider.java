@@ -7,6 +7,8 @@ import java.io.IOException;
  *
  * <p>A member asks at its start, before it opens its files, and when the operator changes the key. It keeps the key in memory, so a provider that fails or
  * stops later disturbs no request. A provider must not depend on a running member: the start waits for it.
+ *
+ * <p>{@code tenon util} starts the provider without a member, so of Tenon's services it may refer only to {@code NodeConfig}.
  */
 public interface KeyProvider {
 

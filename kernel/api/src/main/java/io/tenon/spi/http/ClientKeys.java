@@ -17,6 +17,8 @@ import org.osgi.annotation.versioning.ProviderType;
  *
  * <p>Each method blocks until it has the answer; a write is then durable on a quorum. An error is a {@link io.tenon.api.RefusedException} with etcd's status
  * and text. A write may have had its effect if it has timed out, if the client has left, or if its answer does not fit into the memory for requests.
+ *
+ * <p>The audit log records each call with the edge {@code json} for an HTTP request, and {@code grpc} for a gRPC call.
  */
 @ProviderType
 public interface ClientKeys {
@@ -26,6 +28,9 @@ public interface ClientKeys {
     /**
      * The keys for the client of the gRPC call that this thread serves. The result may be passed to other threads. If the service lets a
      * {@link io.tenon.api.RefusedException} escape, or gives it to {@code onError}, its client gets that status and text.
+     *
+     * <p>Any other exception becomes {@code UNKNOWN}. While 1,024 unary methods of one service have not returned, the next such call gets
+     * {@code RESOURCE_EXHAUSTED}.
      *
      * @throws IllegalStateException the thread is not in a method or a listener of an added gRPC service
      */

@@ -26,6 +26,12 @@ public interface HttpApi {
      *
      * <p>A {@link io.tenon.api.RefusedException} becomes a response with its text and the fitting status, such as 400, 401, 403 or 429. Any other exception
      * becomes the status 500, and the log names the bundle.
+     *
+     * <p>A client logs in with its certificate, or sends a token of {@code /v3/auth/authenticate} in the header {@code Authorization}. A web page of another
+     * site can use the browser's certificate only if {@code --cors} names its origin; a star is not enough.
+     *
+     * <p>With 1,024 open requests for one path, the next gets the status 429. A request that still blocks its thread after 60 s, outside a call of
+     * {@code keys}, is reported as a fault of the bundle, and goes on.
      */
     Response handle(Request request, ClientKeys keys) throws IOException, InterruptedException;
 

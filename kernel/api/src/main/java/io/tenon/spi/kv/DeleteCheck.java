@@ -13,6 +13,8 @@ import org.osgi.annotation.versioning.ProviderType;
  * checks stay equal. Registered as a service, without a slot, by any number of bundles; all of them have to agree.
  *
  * <p>Only requests that this member gets from clients are checked. Not checked are expired or revoked leases, and what other members propose.
+ *
+ * <p>While the bundle is updated, deletes and writing transactions wait for its next version. After 30 s they are refused until it runs.
  */
 @ConsumerType
 public interface DeleteCheck {

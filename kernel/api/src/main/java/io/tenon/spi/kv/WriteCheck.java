@@ -19,6 +19,11 @@ import org.osgi.annotation.versioning.ConsumerType;
  * on every member. A client that lacks the permission for its keys is refused before the check.
  *
  * <p>A write that passes may still fail, and may be checked more than once. Use a watch to learn of changes.
+ *
+ * <p>The client's error is {@code etcdserver: write refused:} with the reason. Existing keys and snapshots are not checked. To keep a key from expiring, refuse
+ * the puts that give it a lease. A restore of keys fails at a refused value, and its earlier transactions stay.
+ *
+ * <p>While the bundle is updated, writes wait for its next version. After 30 s they are refused until it runs.
  */
 @ConsumerType
 public interface WriteCheck {

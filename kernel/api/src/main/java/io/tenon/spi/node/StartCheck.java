@@ -9,6 +9,8 @@ import java.util.Optional;
  * <p>A provider that goes away is waited for only while bundles are updated or start; its replacement starts over. If a set flag starts the bundle and its
  * flags declare {@code holds-start}, the node stops without its check, ten seconds after its bundles have started. Such a bundle registers its check when
  * it starts, and it is asked last.
+ *
+ * <p>A check that no flag requires is dropped if it goes away, such as after an update of its bundle that hangs.
  */
 public interface StartCheck {
 

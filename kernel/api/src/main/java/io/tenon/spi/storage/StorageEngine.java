@@ -13,7 +13,7 @@ public interface StorageEngine {
     /**
      * Version of the files this engine writes. Raise it when older versions of the engine cannot read them. The kernel records it before this version opens
      * an older store, which {@link #open} may then migrate. From then on no version with a lower number gets the store, unless {@code open} has failed
-     * without changing a file.
+     * without changing a file. After any later failure, the member needs a corrected version to start.
      */
     int formatVersion();
 

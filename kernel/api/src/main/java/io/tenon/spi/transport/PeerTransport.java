@@ -11,6 +11,14 @@ import org.osgi.annotation.versioning.ProviderType;
  * message to the first, in their {@link #order}, that reaches its member. Never blocks, never throws, and may drop messages: consensus
  * retries. A stopped transport drops messages, and reports their members unreachable. It must not deliver a message twice: the leader would log a
  * forwarded proposal twice.
+ *
+ * <p>An added transport reaches only the members that have it too, and connects through {@link PeerStreams}. It follows the members in the {@link PeerBook}. It
+ * queues messages up to a limit in bytes, reports a loss by {@link PeerInbox#unreachable}, and verifies each message before it delivers it. A lost proposal of
+ * a follower times out.
+ *
+ * <p>To prevent elections under load, keep heartbeats and votes apart from entries. Keep read requests behind proposals. To stop without a failed request,
+ * return late messages from {@link #trySend}, and let the deactivation wait until the messages on their way are delivered, in both directions.
+ * {@code PeerTransportContract} of the testkit tests a transport, and {@code bundles/transport-zstd} is the example.
  */
 @ProviderType
 public interface PeerTransport {
