@@ -37,7 +37,7 @@ extraBundles:
   # A volume with jars of your own, which each pod deploys at its start, such as {configMap: {name: my-bundles}}.
   volume: {}
 # The command "rollout" changes all members without a restart. Its choices override a value of this chart until you change that value.
-# See docs/rollouts.md.
+# See docs/bundles.md.
 rollout:
   # From which peers a member accepts choices: verified, insecure or "off". Without tls.peer.enabled, verified accepts none.
   accept: verified

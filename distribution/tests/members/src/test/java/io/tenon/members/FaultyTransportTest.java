@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The outcomes in {@code docs/faults.md} for a transport that loses or repeats messages. */
+/** The outcomes in {@code docs/extending.md} and the Javadoc for a transport that loses or repeats messages. */
 @Tag("full")
 class FaultyTransportTest {
     private ManualCluster cluster;

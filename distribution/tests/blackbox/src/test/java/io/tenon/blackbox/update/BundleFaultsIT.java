@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The outcomes in {@code docs/faults.md}, with the bundle in {@code src/test/resources/outside/faulty}. The last tests restart the shared server. */
+/** The outcomes in {@code docs/extending.md}, with the bundle in {@code src/test/resources/outside/faulty}. The last tests restart the shared server. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BundleFaultsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
