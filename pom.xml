@@ -267,7 +267,7 @@
           <executions>
             <execution>
               <!-- Maven prints the id with the incompatible changes. -->
-              <id>types of the manual stay as released, see Contracts in CONTRIBUTING.md</id>
+              <id>types of the manual stay as released, see Contracts in docs/internals/changing.md</id>
               <goals><goal>cmp</goal></goals>
             </execution>
           </executions>

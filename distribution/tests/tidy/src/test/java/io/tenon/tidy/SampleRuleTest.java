@@ -35,7 +35,7 @@ class SampleRuleTest {
                 untested.addAll(untested(name.toString(), Files.readString(page), tests));
             }
         }
-        assertEquals(List.of(), untested, "see \"The manual\" in CONTRIBUTING.md");
+        assertEquals(List.of(), untested, "see \"The manual\" in docs/internals/changing.md");
     }
 
     @Test

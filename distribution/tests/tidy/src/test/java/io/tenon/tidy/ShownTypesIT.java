@@ -85,7 +85,7 @@ class ShownTypesIT {
         for (String module : List.of(API, ENGINE_LIBRARY)) {
             released.entrySet().removeAll(exports(tree.jar(module).orElseThrow()).entrySet());
         }
-        assertEquals(Map.of(), released, "these packages were released with these versions, see CONTRIBUTING.md");
+        assertEquals(Map.of(), released, "these packages were released with these versions, see docs/internals/changing.md");
     }
 
     private static Map<String, String> exports(Path jar) throws IOException {

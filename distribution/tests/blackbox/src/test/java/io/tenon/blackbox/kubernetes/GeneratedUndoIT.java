@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Composes accidents from random changes to objects of every kind, and lets {@link UndoOracle} judge {@code undo --since}. The seeds of a round have their
- * accidents at the same time, and one command undoes them. CONTRIBUTING.md describes the properties.
+ * accidents at the same time, and one command undoes them. distribution/tests/README.md describes the properties.
  */
 class GeneratedUndoIT {
     private static final UndoRounds ROUNDS = UndoRounds.fromProperties(6, 25, Variant.PREFIXES);

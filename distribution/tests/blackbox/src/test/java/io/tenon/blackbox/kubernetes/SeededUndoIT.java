@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kubernetes judges {@code undo}: each seed installs random applications, has a random accident, undoes it, and compares what kube-apiserver says then
- * with its record. CONTRIBUTING.md describes the properties.
+ * with its record. distribution/tests/README.md describes the properties.
  *
  * <p>The seeds run in {@link UndoRounds}. Only the spans of unfiltered seeds have the cluster to themselves.
  *

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 record UndoRounds(long first, int count, int roundSize, List<Variant> variants) {
 
-    /** Reads the system properties that CONTRIBUTING.md describes. The arguments are their defaults. */
+    /** Reads the system properties that distribution/tests/README.md describes. The arguments are their defaults. */
     static UndoRounds fromProperties(int count, int roundSize, Variant variant) {
         List<Variant> variants = Stream.of(System.getProperty("tenon.undo.variant", variant.name()).split(",", -1))
                 .map(name -> Variant.valueOf(name.toUpperCase(Locale.ROOT))).toList();
