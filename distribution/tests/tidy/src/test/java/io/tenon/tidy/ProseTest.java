@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 /** Lines of prose are short, so that pages can be read in an editor and compared line by line. */
 class ProseTest {
     private static final int LINE_MAX = 120;
-    /** Written by {@code CompatibilityPageIT} and {@code FlagsPageTest}. */
-    private static final Set<String> GENERATED = Set.of("docs/reference/compatibility.md", "docs/reference/flags.md");
+    /** Written by {@code CompatibilityPageIT}, {@code FlagsPageTest} and {@code ShellPageIT}. */
+    private static final Set<String> GENERATED = Set.of("docs/reference/compatibility.md", "docs/reference/flags.md", "docs/reference/shell.md");
     /** A line that is a link or a command and nothing else, perhaps as an item of a list. */
     private static final Pattern LINK = Pattern.compile("\\s*([*-] )?(\\[.*\\]\\(\\S*\\)|`[^`]*`)");
 

@@ -5,7 +5,8 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The commands of the shell that other bundles offer too, such as the web console. Each method returns the JSON object that its command prints with
- * {@code --json}; {@code docs/shell.md} has the fields. Callers have the rights of the node's owner, so they have to check the rights of their own users.
+ * {@code --json}; {@code docs/reference/shell.md} has the fields. Callers have the rights of the node's owner, so they have to check the rights of their
+ * own users.
  *
  * <p>The bundle {@code shell} is the provider, and a node may lack it. While it is replaced, a call waits for at most five seconds. The slot repeats a call
  * that fails because its provider was stopped meanwhile, so every method must be idempotent (ADR 40).
