@@ -92,7 +92,7 @@ final class ProductionCluster implements AutoCloseable {
         terminal.run(workstation, page.take("Configuration"));
         Block installation = page.take("Starting the members");
         Terminal.check(installation, "systemctl start --no-block tenon");
-        Terminal.check(installation, "install -m 640 -g etcd ca.crt member.crt member.key tenon.yml /etc/tenon/");
+        Terminal.check(installation, "install -m 640 -g tenon ca.crt member.crt member.key tenon.yml /etc/tenon/");
         Block withPackage = page.take("With the Debian package");
         Terminal.check(withPackage, "systemctl start --no-block tenon");
         Terminal.check(withPackage, "install -m 640 -g tenon ca.crt member.crt member.key tenon.yml /etc/tenon/");

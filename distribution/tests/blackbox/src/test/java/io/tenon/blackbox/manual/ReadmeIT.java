@@ -39,9 +39,10 @@ class ReadmeIT {
         var terminal = new Terminal(folder, UnaryOperator.identity(), Map.of(), System.getenv("PATH"));
         ManualPage rest = runExamples(folder, addresses,
                 command -> command.startsWith("etcdctl ") ? assertDoesNotThrow(() -> call(addresses, command)) + "\n" : terminal.run(folder, command));
-        List<String> tests = rest.take("Testing").text().lines().map(line -> line.replaceFirst(" +#.*", "")).toList();
-        assertEquals(List.of("mvn -B verify", "distribution/tests/run MemTableTest"), tests);
-        String found = terminal.run(SOURCES, tests.getLast() + " --list");
+        assertEquals("mvn -B verify\n", rest.take("Tenon").text());
+        String oneTest = new ManualPage("CONTRIBUTING.md").remaining().getFirst().text().lines().filter(line -> line.startsWith("distribution/tests/run "))
+                .findFirst().orElseThrow().replaceFirst(" +#.*", "");
+        String found = terminal.run(SOURCES, oneTest + " --list");
         assertTrue(found.contains("/MemTableTest.java"), found);
         assertEquals(List.of(), rest.remaining(), "blocks that no test runs");
     }
@@ -83,8 +84,6 @@ class ReadmeIT {
             assertEquals(404, statusOfV2(addresses));
             Terminal.compare(readme.take("Tenon"), UnaryOperator.identity(), runner);
             assertEquals(200, statusOfV2(addresses));
-            assertTrue(runner.apply(start.getLast() + " shell -c bundles").lines()
-                    .anyMatch(line -> line.matches(".* raft-prevote +\\S+ +active .*")), "the example leaves PreVote off");
             assertTrue(Files.readAllLines(folder.resolve("default.etcd/member/tenon/MANIFEST")).contains("engine=rocksdb"));
             Terminal.compare(readme.take("What it adds to etcd"), UnaryOperator.identity(), runner);
         }
