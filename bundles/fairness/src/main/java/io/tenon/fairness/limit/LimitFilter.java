@@ -24,7 +24,10 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
-/** Applies the rate limits, and then the quotas: in the other order, a delayed write would hold its part of a quota. Thread-safe. */
+/**
+ * Applies the rate limits, and then the quotas: in the other order, a delayed write would hold its part of a quota. A new version of the bundle counts the
+ * rates and the usage of the prefixes again. Thread-safe.
+ */
 @Component(service = {ClientLimits.class, MetricSource.class, LimitFilter.class}, immediate = true)
 public final class LimitFilter implements CallFilter, ClientLimits, MetricSource {
     private final LimitThread thread = new LimitThread();

@@ -33,6 +33,9 @@ import java.util.function.Supplier;
  * Refuses writes that would let a prefix grow beyond its quota. A write that would fit even if all its keys were new passes at once. For any other, the keys
  * are looked up on the timer's thread, so that a full prefix still takes updates that do not grow it, or only by their
  * {@link GrowthAllowance}. Thread-safe; no reply runs under the lock.
+ *
+ * <p>The edge denies a write without the permission as usual, so a quota reveals nothing about the keys to such a client. A revert of one key in the console
+ * is checked like a put with a deadline of one second.
  */
 final class QuotaGuard {
     static final int MAX_WAITING = 8_192;
