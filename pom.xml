@@ -208,7 +208,7 @@
         <groupId>software.amazon.cryptools</groupId><artifactId>AmazonCorrettoCryptoProvider</artifactId><version>${accp.version}</version>
         <classifier>linux-x86_64</classifier>
       </dependency>
-      <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId><version>2.4.240</version></dependency>
+      <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId><version>2.6.260</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>${jetty.version}</version></dependency>
       <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-http</artifactId><version>${jetty.version}</version></dependency>

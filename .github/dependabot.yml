@@ -12,9 +12,6 @@ updates:
       plugins:
         patterns: ["*:maven-*-plugin", "*:*-maven-plugin"]
     ignore:
-      # Version 2.5.250 has been reported to corrupt files.
-      - dependency-name: com.h2database:h2-mvstore
-        update-types: ["version-update:semver-major", "version-update:semver-minor"]
       # The testkit and the embedded library are made for JUnit 5.
       - dependency-name: org.junit*
         update-types: ["version-update:semver-major"]

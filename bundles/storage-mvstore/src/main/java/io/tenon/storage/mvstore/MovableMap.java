@@ -38,8 +38,8 @@ final class MovableMap extends MVMap<byte[], byte[]> {
 
     /** The engine only puts and removes, so any other operation is a move. The next row is below the same branch, since MVStore keeps no empty leaf. */
     @Override
-    public byte[] operate(byte[] key, byte[] value, DecisionMaker<? super byte[]> decisionMaker) {
-        if (DecisionMaker.PUT.equals(decisionMaker) || DecisionMaker.REMOVE.equals(decisionMaker)) {
+    public byte[] operate(byte[] key, byte[] value, DecisionMaker<byte[]> decisionMaker) {
+        if (decisionMaker.equals(DecisionMaker.putDecision()) || decisionMaker.equals(DecisionMaker.removeDecision())) {
             return super.operate(key, value, decisionMaker);
         }
         byte[] existingKey = Objects.requireNonNullElse(ceilingKey(key), key);

@@ -24,8 +24,8 @@ public final class AgedFile {
     public static void nearTheLastNumber(Path data, int left) throws IOException {
         change(data, file -> {
             int number = Chunk.MAX_ID - left;
-            // MVStore looks once for the last chunk under the last number.
-            file.chunks().put(number, file.newestChunk().orElseThrow());
+            // MVStore looks once for the last chunk under the last number. A real chunk with that number must stay in the table.
+            file.chunks().putIfAbsent(number, file.newestChunk().orElseThrow());
             file.continueAfter(number);
         });
     }
