@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** MinIO with the encrypted backup of a run, and recoveries from it. One thread. */
 final class BackupBucket implements AutoCloseable {
     private static final ServerAddresses ADDRESS = new ServerAddresses(NamespaceNetwork.OWN_HOST, 9000, 0, 0);
-    private static final String URL = "s3://backups/soak?endpoint=" + ADDRESS.clientUrl();
+    static final String URL = "s3://backups/soak?endpoint=" + ADDRESS.clientUrl();
 
     private final Path folder;
     private final Path key;

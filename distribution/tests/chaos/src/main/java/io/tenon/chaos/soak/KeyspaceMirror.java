@@ -64,6 +64,11 @@ final class KeyspaceMirror {
         return revisions.floorEntry(revision).getValue().sum;
     }
 
+    /** True if the keyspace had this sum at the revision, or at a later one. */
+    synchronized boolean hadSince(long revision, KeyspaceDigest.Sum sum) {
+        return revisions.tailMap(revision).values().stream().anyMatch(known -> known.sum.equals(sum));
+    }
+
     synchronized void forgetBefore(long revision) {
         revisions.headMap(revision).clear();
     }

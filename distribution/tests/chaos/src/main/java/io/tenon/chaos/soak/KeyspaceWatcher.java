@@ -22,14 +22,23 @@ final class KeyspaceWatcher {
     private final ProcessCluster cluster;
     private final KeyspaceMirror mirror;
     private final SplittableRandom random = new SplittableRandom();
+    private volatile boolean stopped;
 
     KeyspaceWatcher(ProcessCluster cluster, KeyspaceMirror mirror) {
         this.cluster = cluster;
         this.mirror = mirror;
     }
 
+    /** Opens no further stream. Any thread. */
+    void stop() {
+        stopped = true;
+    }
+
     /** Watches at one member, until the stream ends or its time is over. No event arrives after the return. */
     void watchOnce() throws InterruptedException {
+        if (stopped) {
+            return;
+        }
         CountDownLatch ended = new CountDownLatch(1);
         AtomicLong compacted = new AtomicLong();
         StreamObserver<WatchRequest> requests = cluster.anyClient(random).stream(EtcdMethod.WATCH, new StreamObserver<>() {

@@ -66,12 +66,22 @@ final class KubernetesLoad implements AutoCloseable {
     }
 
     void start(BackgroundTasks tasks) {
+        launch();
+        tasks.repeat("the writer of ConfigMaps", Duration.ofMillis(100), () -> writeAndRead().ifPresent(tasks::report));
+        tasks.repeat("the rollouts", Duration.ofSeconds(15), () -> applyDeployment("default", rollouts.incrementAndGet()));
+    }
+
+    void launch() {
         apiServer.launch();
         await("kube-apiserver; see " + apiServer.logFile(), () -> send(request("/readyz")).isPresent());
         failures.clear();
         controllers.launch();
-        tasks.repeat("the writer of ConfigMaps", Duration.ofMillis(100), () -> writeAndRead().ifPresent(tasks::report));
-        tasks.repeat("the rollouts", Duration.ofSeconds(15), () -> applyDeployment("default", rollouts.incrementAndGet()));
+    }
+
+    /** The requests of the users go on, and fail until the next {@link #launch}. */
+    void kill() {
+        controllers.kill();
+        apiServer.kill();
     }
 
     private Optional<Anomaly> writeAndRead() {
@@ -188,8 +198,7 @@ final class KubernetesLoad implements AutoCloseable {
 
     @Override
     public void close() {
-        controllers.kill();
-        apiServer.kill();
+        kill();
         http.shutdownNow();
     }
 }

@@ -23,9 +23,10 @@ final class MetricsObserver implements AutoCloseable {
     /** No event of a run may raise one of these above 0. */
     private static final List<String> ALERTS = List.of("tenon_member_differs", "tenon_backup_gaps", "tenon_backup_timeline_lost",
             "tenon_backup_verification_failed", "tenon_audit_dropped_records_total", "tenon_recycle_bin_failures_total", "tenon_membership_needs_operator");
+    private static final String COMPACT_REVISION = "etcd_debugging_mvcc_compact_revision";
     private static final Map<String, String> RISING = Map.of("tenon_backup_oldest_timestamp_seconds", "retention of the backup",
             "tenon_backup_base_timestamp_seconds", "base of the backup", "tenon_backup_verification_timestamp_seconds", "verification of the backup",
-            "etcd_debugging_mvcc_compact_revision", "compaction", "tenon_storage_check_passes_total", "verification of stored values");
+            COMPACT_REVISION, "compaction", "tenon_storage_check_passes_total", "verification of stored values");
     private static final String BIN_KEYS = "tenon_recycle_bin_keys";
     private static final String BIN_EXPIRY = "expiry in the recycle bin";
     private static final Duration SCRAPE_TIMEOUT = Duration.ofSeconds(5);
@@ -66,6 +67,11 @@ final class MetricsObserver implements AutoCloseable {
         });
     }
 
+    /** 0 if the member does not answer. */
+    long compactRevision(MemberProcess member) {
+        return scrape(member).getOrDefault(COMPACT_REVISION, 0.0).longValue();
+    }
+
     void awaitRecoverable() {
         ProcessCluster.await("the first base of the backup", () -> scrape(members.longLived()).getOrDefault("tenon_backup_base_timestamp_seconds", 0.0) > 0);
     }
@@ -91,7 +97,7 @@ final class MetricsObserver implements AutoCloseable {
         URI uri = URI.create("http://" + SoakMembers.host(member) + ":" + SoakMembers.METRICS_PORT + "/metrics");
         return http.sendAsync(HttpRequest.newBuilder(uri).timeout(SCRAPE_TIMEOUT).build(), HttpResponse.BodyHandlers.ofString())
                 .handle((response, failure) -> failure == null && response.statusCode() == 200 ? response.body() : "").join().lines()
-                .filter(line -> line.startsWith("tenon_") || line.startsWith("etcd_debugging_mvcc_compact"))
+                .filter(line -> line.startsWith("tenon_") || line.startsWith(COMPACT_REVISION))
                 .collect(Collectors.toMap(line -> line.split("[{ ]", 2)[0],
                         line -> Double.valueOf(line.substring(line.lastIndexOf(' ') + 1).replace("Inf", "Infinity")), Double::sum));
     }

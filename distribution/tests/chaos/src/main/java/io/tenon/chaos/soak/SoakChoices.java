@@ -4,6 +4,7 @@ import io.tenon.chaos.history.WallClock;
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
 import io.tenon.chaos.soak.MemberChoices.Choice;
+import io.tenon.harness.KeyFile;
 import io.tenon.harness.OperatorShell;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -46,6 +48,8 @@ final class SoakChoices {
     /** The restarted member's own choices, which end with its volume. */
     private final Map<String, Choice> ofRestarted = new HashMap<>();
     private final Set<Choice> made = new HashSet<>();
+    private final Map<MemberProcess, KeyFile> keys = new HashMap<>();
+    private Optional<Path> clusterJar = Optional.empty();
     /** Gives each value and version a number of its own, so that an outdated one is recognized. */
     private int serial;
 
@@ -64,8 +68,42 @@ final class SoakChoices {
 
     void rollOutJar(MemberProcess via) throws IOException {
         String version = nextVersion();
-        rollOut(via, "deploy " + members.signedJar(CLUSTER_BUNDLE, version));
+        Path jar = members.signedJar(CLUSTER_BUNDLE, version);
+        rollOut(via, "deploy " + jar);
         expect(ofCluster, new Choice(CLUSTER_BUNDLE, "update " + version));
+        clusterJar = Optional.of(jar);
+    }
+
+    /** A backup has no jars, so a recovered cluster waits until its operator gives it the fix of a shipped bundle. */
+    void supplyJar() {
+        clusterJar.ifPresent(jar -> Await.value(Duration.ofMinutes(3), "a recovered member that takes " + jar,
+                () -> send(members.longLived(), "rollout deploy " + jar), result -> result.exitCode() == 0));
+    }
+
+    /** The first call turns encryption on for all members. Later calls rotate only the maintained member's key, because a rotation replaces the store. */
+    void changeKey(MemberProcess via) throws IOException {
+        KeyFile key = members.newKey(++serial);
+        String change = "set " + KeyFile.FLAG + "=" + key.path();
+        Choice choice = new Choice(KeyFile.FLAG, "set " + key.path());
+        if (isEncrypted()) {
+            rollOut(via, change + " --member " + members.maintained().name());
+            expect(ofMaintained, choice);
+            keys.put(members.maintained(), key);
+        } else {
+            rollOut(via, change);
+            expect(ofCluster, choice);
+            cluster.members().forEach(member -> keys.put(member, key));
+        }
+        awaitEncrypted();
+    }
+
+    boolean isEncrypted() {
+        return !keys.isEmpty();
+    }
+
+    /** Waits until each member has rewritten all its files with its chosen key. */
+    void awaitEncrypted() {
+        keys.forEach((member, key) -> key.awaitComplete(new OperatorShell(member.data())));
     }
 
     /** Cancels the rollout of a jar while its first member serves with it. The leader would be the last one, so the long-lived member leads. */
@@ -94,9 +132,9 @@ final class SoakChoices {
      */
     void swapTransport(MemberProcess via) throws InterruptedException {
         String exception = " --member " + members.maintained().name();
-        rollOut(via, "start " + ZSTD_RUNS.name() + (ofMaintained.isEmpty() ? "" : exception));
+        rollOut(via, "start " + ZSTD_RUNS.name() + (ofMaintained.containsKey(ZSTD_RUNS.name()) ? exception : ""));
         expect(ofCluster, ZSTD_RUNS);
-        ofMaintained.clear();
+        ofMaintained.remove(ZSTD_RUNS.name());
         check();
         run(members.maintained(), "update " + ZSTD_RUNS.name());
         check();

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "soak", mixinStandardHelpOptions = true, sortOptions = false, description = {
     "Runs three managed members with TLS, authentication, a backup to S3, the recycle bin, fairness and the audit log, under Kubernetes and checking "
             + "clients. Each round has one fault or operation, and ends with checks of the answers, the watches, the members' keys and choices, and a "
-            + "recovery. During maintenance, every request has to succeed.",
+            + "recovery. During maintenance, every request has to succeed. In the end all members are lost, and the cluster is recovered with its choices.",
     "",
     "A run of an hour or more also fails if memory, threads, descriptors or disk use keep growing. It needs root, 6 GiB of memory and 5 GiB of disk.",
     ""}, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {"0:no error was found", "1:an error was found", "2:bad arguments, or an unfit machine"})

@@ -13,12 +13,14 @@ enum SoakEvent {
     HEAVY_CLIENT,
     ROLLOUT,
     KEPT_CHOICES,
-    TRANSPORT;
+    TRANSPORT,
+    ENCRYPTION,
+    LARGE_DELETION;
 
     /** Whether the members stay healthy, so that every request has to succeed. */
     boolean allowsNoFailure() {
         return switch (this) {
-            case UPDATE, SWAP, UNDO, S3_OUTAGE, ROLLOUT, TRANSPORT -> true;
+            case UPDATE, SWAP, UNDO, S3_OUTAGE, ROLLOUT, TRANSPORT, ENCRYPTION, LARGE_DELETION -> true;
             case KILL, PARTITION, SLOW_DISK, LOST_VOLUME, HEAVY_CLIENT, KEPT_CHOICES -> false;
         };
     }
@@ -30,7 +32,7 @@ enum SoakEvent {
             // One jar stays, and another one comes and goes.
             case ROLLOUT -> 3;
             case TRANSPORT -> 1;
-            case KILL, PARTITION, SLOW_DISK, LOST_VOLUME, SWAP, UNDO, S3_OUTAGE, HEAVY_CLIENT, KEPT_CHOICES -> 0;
+            case KILL, PARTITION, SLOW_DISK, LOST_VOLUME, SWAP, UNDO, S3_OUTAGE, HEAVY_CLIENT, KEPT_CHOICES, ENCRYPTION, LARGE_DELETION -> 0;
         };
     }
 }

@@ -10,6 +10,7 @@ import io.tenon.chaos.member.MemberClient;
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
 import io.tenon.chaos.member.SharedLogin;
+import io.tenon.harness.KeyFile;
 import io.tenon.harness.ServerKind;
 import io.tenon.servers.JarSigning;
 import io.tenon.servers.LocalAuthority;
@@ -41,6 +42,8 @@ final class SoakMembers {
     static final long CALL_TIMEOUT_MILLIS = 15_000;
 
     private static final String INSTALLATION = "installation";
+    /** An encrypted member refuses an audit log within its data directory. */
+    private static final String AUDIT = "audit";
 
     private final ProcessCluster cluster;
     private final SoakPlan plan;
@@ -51,6 +54,8 @@ final class SoakMembers {
     private final JarSigning signer = JarSigning.newKey("soak");
     private final Path jars;
     private final Path signersFile;
+    private final Path keys;
+    private final Path foundedFile;
     private final List<String> commonFlags = new ArrayList<>();
 
     /** Gives the members their disks and addresses, and does not start them yet. */
@@ -58,6 +63,8 @@ final class SoakMembers {
         this.cluster = cluster;
         this.plan = plan;
         jars = Files.createDirectory(folder.resolve("jars"));
+        keys = Files.createDirectory(folder.resolve("keys"));
+        foundedFile = folder.resolve("founded");
         signersFile = signer.writeSignersFile(folder.resolve("signers.pem"));
         // No user has this name, so the token decides.
         LocalAuthority.Issued client = certificates.issue("soak");
@@ -72,7 +79,7 @@ final class SoakMembers {
         String retention = SoakPlan.flag(plan.retention());
         commonFlags.addAll(certificates.memberFlags());
         commonFlags.addAll(List.of("--tenon-peers=" + cluster.members().stream().map(MemberProcess::peerUrl).collect(Collectors.joining(",")),
-                "--tenon-founded-file=" + folder.resolve("founded"),
+                "--tenon-founded-file=" + foundedFile,
                 "--tenon-root-password-file=" + Files.writeString(folder.resolve("password"), password), "--bcrypt-cost=4",
                 "--auth-token=jwt,sign-method=HS256,ttl=" + period + ",priv-key="
                         + Files.writeString(folder.resolve("token.key"), UUID.randomUUID().toString()),
@@ -87,7 +94,8 @@ final class SoakMembers {
         String peerUrl = "https://" + addresses.host() + ":" + addresses.peerPort();
         List<String> command = List.of(home.resolve(INSTALLATION).resolve("bin/tenon").toString(), "--listen-client-urls=" + clientUrl,
                 "--advertise-client-urls=" + clientUrl, "--listen-peer-urls=" + peerUrl, "--initial-advertise-peer-urls=" + peerUrl,
-                "--listen-metrics-urls=http://" + addresses.host() + ":" + METRICS_PORT, "--log-outputs=stderr," + home.resolve("tenon.log"));
+                "--listen-metrics-urls=http://" + addresses.host() + ":" + METRICS_PORT, "--log-outputs=stderr," + home.resolve("tenon.log"),
+                "--tenon-audit-dir=" + home.resolve(AUDIT));
         Map<String, String> environment = new HashMap<>(S3Server.ENVIRONMENT);
         // The heap of the Helm chart's members.
         environment.put("TENON_HEAP", System.getenv().getOrDefault("TENON_HEAP", "512m"));
@@ -104,6 +112,13 @@ final class SoakMembers {
         awaitVoters();
     }
 
+    /** Starts the members, which have no data, as a new cluster with the data of a backup. */
+    void bootstrapFrom(String url) throws IOException {
+        Files.delete(foundedFile);
+        commonFlags.add("--tenon-found-from=" + url);
+        cluster.members().forEach(this::launchCurrent);
+    }
+
     /** Starts a member with this build. */
     void launchCurrent(MemberProcess member) {
         launch(member, ServerKind.image());
@@ -114,6 +129,15 @@ final class SoakMembers {
         try (DirectoryStream<Path> shipped = Files.newDirectoryStream(ServerKind.image().resolve("bundles/3-state"), "tenon-" + bundle + "-[0-9]*.jar")) {
             return signer.signAs(shipped.iterator().next(), version, Files.createTempFile(jars, bundle + "-", ".jar"));
         }
+    }
+
+    /** Writes a key for encryption at rest, which all members can read. */
+    KeyFile newKey(int number) throws IOException {
+        return KeyFile.create(keys.resolve(number + ".key"));
+    }
+
+    static Path auditFolder(MemberProcess member) {
+        return member.logFile().resolveSibling(AUDIT);
     }
 
     private void launch(MemberProcess member, Path installation) {

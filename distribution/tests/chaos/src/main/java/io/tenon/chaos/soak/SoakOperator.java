@@ -62,6 +62,7 @@ final class SoakOperator {
     private final Random random;
     private final int holdMillis;
     private int accidents;
+    private int largeDeletions;
     private int swaps;
     private int restarts;
 
@@ -126,11 +127,31 @@ final class SoakOperator {
                 perhapsLeading(members.maintained());
                 choices.swapTransport(any(cluster.members()));
             }
+            case ENCRYPTION -> choices.changeKey(any(cluster.members()));
+            case LARGE_DELETION -> undoLargeDeletion();
         }
         nemesis.undo();
         nemesis.crashes().forEach(crash -> around.anomalies.accept(new Anomaly(Anomaly.Kind.CRASHED, crash)));
         members.awaitVoters();
         choices.check();
+    }
+
+    void loseAllMembers() throws IOException {
+        announce("all members and their volumes are lost");
+        cluster.members().forEach(MemberProcess::kill);
+        for (MemberProcess member : cluster.members()) {
+            FileTree.remove(member.data());
+        }
+        choices.forgetKept();
+    }
+
+    /** Bootstraps a new cluster, which has to have the choices of the lost one. */
+    void recoverFromBackup() throws IOException {
+        members.bootstrapFrom(BackupBucket.URL);
+        choices.supplyJar();
+        members.awaitVoters();
+        choices.check();
+        choices.awaitEncrypted();
     }
 
     private MemberProcess perhapsLeading(MemberProcess member) {
@@ -161,7 +182,9 @@ final class SoakOperator {
 
     /** The member ends with its first engine, so that its use of memory and disk can be compared over time. */
     private void swap(MemberProcess member) throws InterruptedException {
-        runInShell(member, List.of("storage swap " + (swaps++ % 2 == 0 ? "rocksdb" : "bolt") + " --wait"));
+        // etcd's format cannot be encrypted.
+        String engine = swaps++ % 2 == 0 && !choices.isEncrypted() ? "bolt" : "rocksdb";
+        runInShell(member, List.of("storage swap " + engine + " --wait"));
         Thread.sleep(holdMillis);
         runInShell(member, List.of("storage swap mvstore --wait"));
     }
@@ -196,9 +219,7 @@ final class SoakOperator {
         around.kubernetes.deleteNamespace(name);
         long last = revision();
         if (accidents % 2 == 1) {
-            announce("the history is compacted, so that the undo needs the recycle bin");
-            ProcessCluster.await("the watchers to pass revision " + last, () -> around.watched.getAsLong() > last);
-            members.longLived().client().call(EtcdMethod.COMPACT, CompactionRequest.newBuilder().setRevision(last).build(), SoakMembers.CALL_TIMEOUT_MILLIS);
+            compact(last);
         }
         runInShell(any(cluster.members()), List.of("undo --revisions " + first + "-" + last + " --namespace " + name + " --yes"));
         List<String> after = around.kubernetes.objectsOf(name);
@@ -211,7 +232,30 @@ final class SoakOperator {
         around.kubernetes.deleteNamespace(name);
     }
 
-    private long revision() {
+    private void undoLargeDeletion() {
+        LargeDeletion keys = new LargeDeletion(any(cluster.members()).client());
+        Map<ByteString, ByteString> written = keys.write(random);
+        announce(LargeDeletion.KEYS + " keys are deleted by one request");
+        long revision = keys.delete();
+        if (largeDeletions++ % 2 == 0) {
+            compact(revision);
+        }
+        runInShell(any(cluster.members()), List.of("undo --revisions " + revision + "-" + revision + " --yes"));
+        Map<ByteString, ByteString> restored = keys.read();
+        if (!restored.equals(written)) {
+            around.anomalies.accept(new Anomaly(Anomaly.Kind.WRONG_RECOVERY, "the " + restored.size() + " keys after the undo of revision " + revision
+                    + " differ from the " + written.size() + " that it deleted"));
+        }
+        keys.delete();
+    }
+
+    private void compact(long revision) {
+        announce("the history is compacted, so that the undo needs the recycle bin");
+        ProcessCluster.await("the watchers to pass revision " + revision, () -> around.watched.getAsLong() > revision);
+        members.longLived().client().call(EtcdMethod.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build(), SoakMembers.CALL_TIMEOUT_MILLIS);
+    }
+
+    long revision() {
         return members.longLived().client().call(EtcdMethod.RANGE, RangeRequest.newBuilder().setKey(HEAVY_FIRST).build(), SoakMembers.CALL_TIMEOUT_MILLIS)
                 .getHeader().getRevision();
     }

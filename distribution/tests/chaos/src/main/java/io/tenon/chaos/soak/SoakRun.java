@@ -32,7 +32,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One run: it starts all programs, and then repeats rounds of load, one event, and the checks. It ends at the first round with an anomaly. One thread. */
+/**
+ * One run: it starts all programs, and then repeats rounds of load, one event, and the checks. It ends at the first round with an anomaly, or
+ * with the recovery of the lost cluster. One thread.
+ */
 final class SoakRun implements AutoCloseable {
     private static final String BUCKET_LINE = "S3";
     /** The retention and several periods. */
@@ -51,6 +54,7 @@ final class SoakRun implements AutoCloseable {
     private final SoakMembers members;
     private final KubernetesLoad kubernetes;
     private final MetricsObserver metrics;
+    private final KeyspaceWatcher watcher;
     private final Random random;
     private final LoggedErrors errors = new LoggedErrors();
     private final Map<String, LastEffect> lastEffects = new HashMap<>();
@@ -87,25 +91,32 @@ final class SoakRun implements AutoCloseable {
         members = new SoakMembers(cluster, plan, certificates, folder);
         kubernetes = new KubernetesLoad(folder.resolve("kubernetes"), cluster.members(), certificates, plan.period());
         metrics = new MetricsObserver(members, tasks::report);
+        watcher = new KeyspaceWatcher(cluster, mirror);
     }
 
     /** Runs to the end, writes the page, and returns the anomalies. */
     List<Anomaly> run() throws IOException, InterruptedException {
+        boolean judged = plan.duration().compareTo(SoakPlan.MIN_JUDGED_DURATION) >= 0;
         try {
             start();
             LoadSettings settings = new LoadSettings(10, 100, 8, 3, 2, 3, plan.seed());
+            SoakOperator operator;
             try (MemberClient balanced = members.connectToAll(); ClusterLoad load = new ClusterLoad(cluster, settings, clients(settings, balanced))) {
-                rounds(load);
+                operator = new SoakOperator(members,
+                        new SoakOperator.Surroundings(kubernetes, bucket, () -> Math.min(load.everybodyHas(), mirror.revision()), tasks::report), plan);
+                rounds(load, operator);
                 load.counts().forEach((outcome, times) -> System.out.printf(Locale.ROOT, "%,12d  %s%n", times, outcome));
+            }
+            if (tasks.anomalies().isEmpty()) {
+                if (judged) {
+                    judgeWholeRun();
+                }
+                recover(operator);
             }
         } catch (IOException | RuntimeException | AssertionError failure) {
             // Await reports a timeout as an AssertionError.
             tasks.report(new Anomaly(Anomaly.Kind.STUCK, failure + Stream.of(failure.getStackTrace())
                     .filter(frame -> frame.getClassName().startsWith("io.tenon.")).map(frame -> "\n  at " + frame).collect(Collectors.joining())));
-        }
-        boolean judged = plan.duration().compareTo(SoakPlan.MIN_JUDGED_DURATION) >= 0;
-        if (judged && tasks.anomalies().isEmpty()) {
-            judgeWholeRun();
         }
         List<Anomaly> anomalies = tasks.anomalies();
         String verdict = !anomalies.isEmpty() ? "The run has failed." : judged ? "The run has passed."
@@ -134,7 +145,7 @@ final class SoakRun implements AutoCloseable {
         members.start(bucket.memberFlags());
         members.addUser(KubernetesLoad.USER);
         members.addUser(SoakOperator.HEAVY_USER);
-        tasks.repeat("the watcher of all keys", Duration.ofMillis(100), new KeyspaceWatcher(cluster, mirror)::watchOnce);
+        tasks.repeat("the watcher of all keys", Duration.ofMillis(100), watcher::watchOnce);
         tasks.repeat("the reader of metrics", Duration.ofSeconds(5), metrics::observe);
         // Between rounds, these calls renew the token with which watchers open their streams.
         tasks.repeat("the reader of the status", Duration.ofSeconds(2), cluster::leader);
@@ -146,9 +157,7 @@ final class SoakRun implements AutoCloseable {
         recentRevisions.put(startNanos, mirror.revision());
     }
 
-    private void rounds(ClusterLoad load) throws IOException, InterruptedException {
-        SoakOperator operator = new SoakOperator(members,
-                new SoakOperator.Surroundings(kubernetes, bucket, () -> Math.min(load.everybodyHas(), mirror.revision()), tasks::report), plan);
+    private void rounds(ClusterLoad load, SoakOperator operator) throws IOException, InterruptedException {
         if (plan.upgradeFrom().isPresent()) {
             round(List.of("UPGRADE"), Promise.BALANCED_CLIENTS, load, operator::upgrade);
         }
@@ -182,6 +191,34 @@ final class SoakRun implements AutoCloseable {
         writePage("The run has not ended." + growth().stream().map(text -> " So far this grows: " + text + ".").collect(Collectors.joining()));
     }
 
+    /** Comes last, because it replaces the members whose growth is judged. Leases go on expiring, so the backup may end at any of several revisions. */
+    private void recover(SoakOperator operator) throws IOException {
+        System.out.println(WallClock.now() + " RECOVERY");
+        events.put("RECOVERY", 1L);
+        kubernetes.kill();
+        long saved = operator.revision();
+        ProcessCluster.await("the watcher of all keys to reach revision " + saved, () -> mirror.revision() >= saved);
+        metrics.awaitBackup();
+        operator.loseAllMembers();
+        watcher.stop();
+        operator.recoverFromBackup();
+        for (MemberProcess member : cluster.members()) {
+            // A recovery marks its first revision as compacted.
+            long first = metrics.compactRevision(member);
+            KeyspaceDigest.Sum found = sumOf(member, first);
+            if (first <= mirror.revision() || !mirror.hadSince(saved, found)) {
+                tasks.report(new Anomaly(Anomaly.Kind.WRONG_RECOVERY, member.name() + " begins with " + found + " at revision " + first
+                        + ", and the lost cluster had " + mirror.sumAt(saved) + " at revision " + saved));
+            }
+        }
+        kubernetes.launch();
+        kubernetes.awaitWorking();
+        metrics.awaitBackup();
+        for (MemberProcess member : cluster.members()) {
+            errors.newIn(member.logFile()).forEach(tasks::report);
+        }
+    }
+
     private void checkClients(RoundHistory history) {
         ProcessCluster.await("the watcher of all keys to reach revision " + history.end(), () -> mirror.revision() >= history.end());
         HistoryChecker.Result result = HistoryChecker.check(history, mirror::isOfOtherKeys);
@@ -197,18 +234,23 @@ final class SoakRun implements AutoCloseable {
     }
 
     private void checkMembers(long revision) throws IOException, InterruptedException {
-        RangeRequest all = RangeRequest.newBuilder().setKey(KeyspaceWatcher.ALL_KEYS).setRangeEnd(KeyspaceWatcher.ALL_KEYS).setRevision(revision).build();
         for (MemberProcess member : cluster.members()) {
             certificates.check(member);
             errors.newIn(member.logFile()).forEach(tasks::report);
-            KeyspaceDigest digest = new KeyspaceDigest();
-            member.client().call(EtcdMethod.RANGE, all, SoakMembers.CALL_TIMEOUT_MILLIS).getKvsList().forEach(digest::put);
-            if (!digest.sum().equals(mirror.sumAt(revision))) {
-                tasks.report(new Anomaly(Anomaly.Kind.WRONG_READ, member.name() + " has " + digest.sum() + " at revision " + revision
+            KeyspaceDigest.Sum found = sumOf(member, revision);
+            if (!found.equals(mirror.sumAt(revision))) {
+                tasks.report(new Anomaly(Anomaly.Kind.WRONG_READ, member.name() + " has " + found + " at revision " + revision
                         + ", and the watcher of all keys " + mirror.sumAt(revision)));
             }
         }
         HashComparison.differ(cluster, revision).ifPresent(tasks::report);
+    }
+
+    private static KeyspaceDigest.Sum sumOf(MemberProcess member, long revision) {
+        RangeRequest all = RangeRequest.newBuilder().setKey(KeyspaceWatcher.ALL_KEYS).setRangeEnd(KeyspaceWatcher.ALL_KEYS).setRevision(revision).build();
+        KeyspaceDigest digest = new KeyspaceDigest();
+        member.client().call(EtcdMethod.RANGE, all, SoakMembers.CALL_TIMEOUT_MILLIS).getKvsList().forEach(digest::put);
+        return digest.sum();
     }
 
     /** Recovers a random revision that retention has to keep for another minute. */
@@ -292,7 +334,7 @@ final class SoakRun implements AutoCloseable {
         Map<String, Long> timers = metrics.effects();
         timers.put("expiry of a token", (long) members.expiredTokens());
         timers.put("expiry of a certificate", certificates.expired());
-        timers.put("rotation of the audit log", namesIn(members.longLived().data().resolve("member/tenon/audit")).filter(name -> name.endsWith(".jsonl"))
+        timers.put("rotation of the audit log", namesIn(SoakMembers.auditFolder(members.longLived())).filter(name -> name.endsWith(".jsonl"))
                 .mapToLong(name -> Long.parseLong(name.replaceAll("\\D", "")) - 1).max().orElse(0));
         return timers;
     }
