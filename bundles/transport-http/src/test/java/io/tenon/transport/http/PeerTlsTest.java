@@ -196,7 +196,7 @@ class PeerTlsTest {
     /** A handshake without details cannot be checked. */
     @Test
     void failedCheckRefusesTheConnection() throws IOException {
-        HandshakeListener handshakeListener = new HandshakeListener(Tls.of(settings("member", MUTUAL)).admission().orElseThrow());
+        HandshakeListener handshakeListener = new HandshakeListener(Tls.of(settings("member", MUTUAL)).admission().orElseThrow(), () -> false);
         assertThrows(SSLException.class, () -> handshakeListener.handshakeSucceeded(null));
     }
 

@@ -12,19 +12,33 @@ import io.tenon.api.config.Compat;
 import io.tenon.spi.transport.LocalMember;
 import io.tenon.spi.transport.PeerRequest;
 import io.tenon.testkit.transport.RecordingInbox;
+import io.tenon.tls.Protocols;
+import io.tenon.tls.Tls;
+import io.tenon.tls.TlsSettings;
+import io.tenon.tls.TlsSettings.Access;
+import io.tenon.transport.http.server.PeerPort;
+import io.tenon.transport.http.server.PeerPort.HandshakeListener;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.eclipse.jetty.io.ssl.SslHandshakeListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** The warnings about peers that cannot be reached, or are refused. */
 class PeerWarningsTest {
-    private final List<Logger> loggers = List.of((Logger) LoggerFactory.getLogger(OutageWarning.class), (Logger) LoggerFactory.getLogger(RaftHandler.class));
+    private final List<Logger> loggers = List.of((Logger) LoggerFactory.getLogger(OutageWarning.class), (Logger) LoggerFactory.getLogger(RaftHandler.class),
+            (Logger) LoggerFactory.getLogger(PeerPort.class));
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final AppenderBase<ILoggingEvent> recorder = new AppenderBase<>() {
         @Override
@@ -80,6 +94,23 @@ class PeerWarningsTest {
                 return lines.toString().contains("dial tcp 127.0.0.1:" + network.url(2).getPort());
             });
         }
+    }
+
+    @Test
+    void handshakeThatAStopEndsIsNoRejection(@TempDir Path folder) throws IOException {
+        for (String file : List.of("ca.pem", "member.pem", "member-key.pem")) {
+            try (InputStream in = PeerWarningsTest.class.getResourceAsStream("tls/" + file)) {
+                Files.copy(in, folder.resolve(file));
+            }
+        }
+        Tls tls = Tls.of(new TlsSettings(Optional.of(new TlsSettings.Files(folder.resolve("member.pem"), folder.resolve("member-key.pem"))), Optional.empty(),
+                Optional.of(folder.resolve("ca.pem")), new Access(true, List.of(), List.of(), Optional.empty(), true), Optional.empty(), Protocols.DEFAULT));
+        @SuppressWarnings({"deprecation", "removal"}) // The other constructor is private to Jetty.
+        var event = new SslHandshakeListener.Event(tls.clientContext().createSSLEngine());
+        new HandshakeListener(tls.admission().orElseThrow(), () -> true).handshakeFailed(event, new ClosedChannelException());
+        assertEquals(List.of(), lines);
+        new HandshakeListener(tls.admission().orElseThrow(), () -> false).handshakeFailed(event, new ClosedChannelException());
+        assertTrue(lines.getFirst().startsWith("WARN rejected connection on peer endpoint"), lines::toString);
     }
 
     @Test

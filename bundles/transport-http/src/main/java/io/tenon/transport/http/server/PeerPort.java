@@ -38,6 +38,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -90,6 +91,7 @@ public final class PeerPort implements AutoCloseable {
     private final List<PeerPortConnector> connectors = new ArrayList<>();
     private final List<Path> files = new ArrayList<>();
     private final PeerConnections accepted;
+    private volatile boolean closing;
 
     /**
      * Where to listen, and how.
@@ -162,7 +164,7 @@ public final class PeerPort implements AutoCloseable {
         connector.setIdleTimeout(IDLE_MILLIS);
         connector.getBean(SelectorManager.class).addEventListener(accepted);
         connector.addEventListener(accepted);
-        tls.admission().ifPresent(admission -> connector.addBean(new HandshakeListener(admission)));
+        tls.admission().ifPresent(admission -> connector.addBean(new HandshakeListener(admission, () -> closing)));
         server.addConnector(connector);
     }
 
@@ -233,6 +235,7 @@ public final class PeerPort implements AutoCloseable {
     /** Closes every connection and joins the threads. */
     @Override
     public void close() {
+        closing = true;
         connectors.forEach(ServerConnector::close);
         for (var connector : server.getConnectors()) {
             connector.getConnectedEndPoints().forEach(EndPoint::close);
@@ -288,9 +291,12 @@ public final class PeerPort implements AutoCloseable {
 
         private final Admission admission;
         private final WarningPace pace = new WarningPace();
+        private final BooleanSupplier closing;
 
-        public HandshakeListener(Admission admission) {
+        /** @param closing whether the port is closing its connections, which fails their handshakes but rejects no peer */
+        public HandshakeListener(Admission admission, BooleanSupplier closing) {
             this.admission = admission;
+            this.closing = closing;
         }
 
         /** What serves connections with TLS, in Jetty's order. */
@@ -366,7 +372,9 @@ public final class PeerPort implements AutoCloseable {
 
         @Override
         public void handshakeFailed(Event event, Throwable failure) {
-            logRejected(event.getEndPoint(), HandshakeFailure.reason(failure), pace);
+            if (!closing.getAsBoolean()) {
+                logRejected(event.getEndPoint(), HandshakeFailure.reason(failure), pace);
+            }
         }
 
         private static void logRejected(EndPoint endPoint, String reason, WarningPace pace) {
