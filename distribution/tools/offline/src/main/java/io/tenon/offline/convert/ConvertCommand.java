@@ -45,7 +45,8 @@ import picocli.CommandLine.Spec;
 
 @Command(name = "convert", sortOptions = false, description = {
     "Converts a data directory of Tenon or etcd for stock etcd of another version; Tenon can use it, too. Stop the member first, or all members of a "
-        + "cluster, and convert each. Files of another storage engine are removed after their rows were copied. Keys of the v2 API are dropped."})
+        + "cluster, and convert each. Files of another storage engine are removed after their rows were copied. Keys of the v2 API are dropped, "
+        + "unless the directory is of version 3.5 and stays so."})
 public final class ConvertCommand implements Callable<Integer> {
     @Spec
     private CommandSpec command;
