@@ -4,6 +4,7 @@ import io.tenon.api.backup.ChoiceFiles;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.runtime.plan.ChoiceStore;
+import io.tenon.runtime.plan.Choices;
 import io.tenon.runtime.plan.Installation;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -43,10 +44,18 @@ record DataDirectorySetup(Path path) {
         }
         try {
             ChoiceStore store = ChoiceStore.in(directory);
+            Choices recovered = store.read();
+            if (!recovered.all().isEmpty()) {
+                DurableFiles.deleteTree(store.folder());
+            }
             ChoiceStore.ofMember(member).moveTo(store);
-            if (Files.exists(store.rolledOutFile()) && Files.exists(ChoiceFiles.restored(directory.resolve("member")))) {
+            if (Files.exists(ChoiceFiles.restored(directory.resolve("member")))) {
                 // The recovery decides the cluster's choices. It may have left one out, such as the target of the original's backup.
-                store.write(store.read().without(choice -> choice.scope().isRolledOut()));
+                Choices chosen = store.read().without(choice -> choice.scope().isRolledOut());
+                for (Choices.Choice choice : recovered.all()) {
+                    chosen = chosen.with(choice);
+                }
+                store.write(chosen);
             }
             // After a stop that has timed out, the framework may still change the files of its cache.
             DurableFiles.rename(member, directory.resolve("applicant"));

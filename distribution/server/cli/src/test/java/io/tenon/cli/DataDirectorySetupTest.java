@@ -17,8 +17,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,7 +91,9 @@ class DataDirectorySetupTest {
         Path recovered = temp.resolve("recovery/data");
         Path restored = ChoiceFiles.restored(recovered.resolve("member"));
         Files.createFile(Files.createDirectories(restored.getParent()).resolve(restored.getFileName()));
+        Choice key = new Choice(Choices.Kind.SETTING, "tenon-encryption-key-file", "/data.key", Map.of()).by(Scope.CLUSTER, "a recovery");
+        ChoiceStore.in(recovered).write(Choices.NONE.with(key));
         DataDirectorySetup.installRecovered(recovered, Flags.parse(Map.of("data-dir", temp.toString())));
-        assertEquals(List.of(own), ChoiceStore.in(temp).read().all());
+        assertEquals(Set.of(own, key), Set.copyOf(ChoiceStore.in(temp).read().all()));
     }
 }

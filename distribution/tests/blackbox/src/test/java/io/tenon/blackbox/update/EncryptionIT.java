@@ -13,6 +13,7 @@ import io.tenon.harness.BackgroundLoad;
 import io.tenon.harness.FileSearch;
 import io.tenon.harness.KeyFile;
 import io.tenon.harness.OperatorShell;
+import io.tenon.harness.ServerKind;
 import io.tenon.servers.Await;
 import io.tenon.servers.CommandResult;
 import io.tenon.spi.encryption.MasterKey;
@@ -113,6 +114,26 @@ class EncryptionIT {
         server.kill();
         server.start();
         assertTrue(storage("encryption").contains("second.key"));
+    }
+
+    @Test
+    void recoveredMemberStartsWithTheKeyOfARollout() throws Exception {
+        Path lost = folder.resolve("lost");
+        server = TenonServer.start(lost, "--tenon-rollout=insecure");
+        KeyFile key = KeyFile.create(folder.resolve("chosen.key"));
+        Await.value("the rollout", () -> server.shell().run("rollout set " + KeyFile.FLAG + "=" + key.path() + " --yes --observe 1s"),
+                result -> result.exitCode() == 0);
+        key.awaitComplete(server.shell());
+        server.close();
+        data = folder.resolve("recovered");
+        String report = CommandResult.of(ServerKind.TENON.requireProgram().toString(), "util", "recover", lost.toString(), "--data-dir=" + data,
+                "--name=default", "--encryption-key-file=" + key.path()).ok();
+        assertTrue(report.contains("which the member reads from " + key.path()), report);
+        server = TenonServer.start(data, "--tenon-rollout=insecure");
+        key.awaitComplete(server.shell());
+        server.kill();
+        server.start();
+        key.awaitComplete(server.shell());
     }
 
     /** Writes each secret once more. The deleted ones are then in the recycle bin. */

@@ -5,9 +5,14 @@ import io.tenon.api.backup.ChoiceFiles;
 import io.tenon.api.backup.SavedChoices;
 import io.tenon.api.backup.SavedChoices.Choice;
 import io.tenon.api.backup.SavedChoices.Rule;
+import io.tenon.api.deploy.ChoiceStatus.Scope;
 import io.tenon.api.disk.DurableFiles;
 import io.tenon.offline.store.GivenKeys;
+import io.tenon.offline.store.MemberKeys;
 import io.tenon.offline.store.PrivateFiles;
+import io.tenon.runtime.plan.ChoiceStore;
+import io.tenon.runtime.plan.Choices;
+import io.tenon.runtime.plan.ChosenFlags;
 import io.tenon.spi.command.BackupReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +20,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -141,8 +147,9 @@ public final class RestoredChoices {
      * Writes the choices into the folder of a new member; durable on return. The member runs a copied jar only if its own signers file allows that.
      *
      * @param name of the member
+     * @param keys with which its directory was written
      */
-    public void giveTo(Path member, String name) throws IOException {
+    public void giveTo(Path member, String name, MemberKeys keys) throws IOException {
         if (document().isEmpty()) {
             return;
         }
@@ -152,6 +159,11 @@ public final class RestoredChoices {
         }
         DurableFiles.sync(jars);
         ChoiceFiles.write(ChoiceFiles.restored(member), document());
+        if (keys.isFrom(keySourceOf(name))) {
+            // The member has to open its log before it can adopt any choice. The adoption then replaces this copy.
+            ChoiceStore.ofMember(member).write(Choices.NONE.with(new ChosenFlags(Map.of(), List.of()).choice(GivenKeys.FLAG, keySourceOf(name).orElseThrow())
+                    .by(Scope.CLUSTER, "a recovery")));
+        }
         Optional<String> url = valueFor(name, backupChoices());
         Optional<String> origin = url.flatMap(chosen -> isCopy ? Optional.of(OriginalTarget.textOfCopy(chosen))
                 : targets.stream().filter(target -> target.url().equals(chosen)).map(OriginalTarget::text).findFirst());

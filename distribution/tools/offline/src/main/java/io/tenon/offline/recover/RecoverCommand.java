@@ -169,7 +169,7 @@ public final class RecoverCommand implements Callable<Integer> {
                     Optional<String> clusterId = target.write(plan, raise(chosen, raised, workspace), new Destination.Choices(choices,
                             choiceOptions.fingerprint(), memberKeys), workspace);
                     workspace.progress().end();
-                    report.keys(memberKeys);
+                    report.keys(memberKeys, choices);
                     if (!keys.isEmpty() || keyFile.isPresent()) {
                         report.plainResults(plan, memberKeys);
                     }

@@ -112,9 +112,9 @@ final class Report {
     }
 
     /** @param keys of the new directories, by the name of their member */
-    void keys(Map<String, MemberKeys> keys) {
+    void keys(Map<String, MemberKeys> keys, RestoredChoices choices) {
         Map<String, String> ids = new LinkedHashMap<>();
-        keys.forEach((name, own) -> own.describeNew().ifPresent(text -> {
+        keys.forEach((name, own) -> own.describeNew(choices.keySourceOf(name)).ifPresent(text -> {
             ids.put(name, own.recorded().current().id());
             line("encrypted", name + " " + text);
         }));

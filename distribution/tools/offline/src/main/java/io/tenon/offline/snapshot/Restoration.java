@@ -157,7 +157,7 @@ public final class Restoration {
     /** Lists the selected choices, and names the key. */
     public void printChoices(PrintWriter out) {
         choices.ifPresent(selected -> selected.lines().forEach(line -> out.println("choices  " + line)));
-        keys.describeNew().ifPresent(line -> out.println("encrypted " + line));
+        keys.describeNew(choices.flatMap(selected -> selected.keySourceOf(name))).ifPresent(line -> out.println("encrypted " + line));
     }
 
     /** Has the member made with these choices. */
@@ -207,7 +207,7 @@ public final class Restoration {
             takeOver(unfinished.with(keys), database, engine.isPresent() ? engine.get() : Engines.of(defaultEngine));
         }
         if (choices.isPresent()) {
-            choices.get().giveTo(unfinished.member(), name);
+            choices.get().giveTo(unfinished.member(), name, keys);
         }
         return revision;
     }

@@ -29,6 +29,11 @@ public record MemberKeys(KeyRecord recorded, List<DataKey> all, Optional<SealedF
         return recorded.all().anyMatch(KeyRecord.RecordedKey::isKey);
     }
 
+    /** True if the current key was read from this source. */
+    public boolean isFrom(Optional<String> source) {
+        return source.equals(Optional.of(recorded.current().source()));
+    }
+
     public Keyring keyring() {
         var keyring = new Keyring();
         String current = recorded.current().id();
@@ -41,9 +46,14 @@ public record MemberKeys(KeyRecord recorded, List<DataKey> all, Optional<SealedF
         return temporaryFiles.map(files -> files.view(path)).orElse(path);
     }
 
-    /** For the report on a new directory; empty if it is plain. */
-    public Optional<String> describeNew() {
+    /**
+     * For the report on a new directory; empty if it is plain.
+     *
+     * @param chosen the source of the key that a restored choice gives the member
+     */
+    public Optional<String> describeNew(Optional<String> chosen) {
         return Optional.of(recorded.current()).filter(KeyRecord.RecordedKey::isKey)
-                .map(key -> Engines.printable("with the key " + key.id() + ", so the member needs --" + GivenKeys.FLAG + " " + key.source()));
+                .map(key -> Engines.printable("with the key " + key.id() + (isFrom(chosen) ? ", which the member reads from "
+                        : ", so the member needs --" + GivenKeys.FLAG + " ") + key.source()));
     }
 }

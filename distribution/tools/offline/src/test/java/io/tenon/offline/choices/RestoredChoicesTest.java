@@ -11,6 +11,7 @@ import io.tenon.api.backup.SavedChoices.Choice;
 import io.tenon.api.backup.SavedChoices.Rule;
 import io.tenon.offline.UtilResult;
 import io.tenon.offline.snapshot.TestSnapshots;
+import io.tenon.offline.store.MemberKeys;
 import io.tenon.spi.command.BackupReader;
 import io.tenon.spi.command.CommandCall;
 import java.io.IOException;
@@ -89,7 +90,7 @@ class RestoredChoicesTest {
         List<SourceChoices> sources = List.of(SourceChoices.ofSnapshot(snapshot));
         assertTrue(options.selectForMembers(sources, List.of(URL), Map.of("line", 8L)).lines().getLast().contains("still writes to its backup"));
 
-        options.selectForMembers(sources, List.of(URL), Map.of("line", 9L)).giveTo(Files.createDirectories(folder.resolve("idle/member")), "new");
+        options.selectForMembers(sources, List.of(URL), Map.of("line", 9L)).giveTo(Files.createDirectories(folder.resolve("idle/member")), "new", MemberKeys.PLAIN);
         assertEquals(USUAL, given("idle"));
         assertEquals("file:///backups\nline 9\n", Files.readString(folder.resolve("idle/member").resolve(BackupReader.ORIGIN_FILE)));
     }
