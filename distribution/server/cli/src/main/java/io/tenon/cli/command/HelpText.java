@@ -59,8 +59,8 @@ final class HelpText {
 
                 Every flag can be given as -flag value, --flag value or --flag=value, booleans as --flag or --flag=false, and also as an
                 environment variable: ETCD_ and its name in upper case with _ for -, such as ETCD_DATA_DIR. A flag together with its
-                variable is an error. Older names, such as --experimental-compaction-batch-limit, work too. docs/reference/flags.md lists them all,
-                with their keys in the configuration file.
+                variable is an error. Older names, such as --experimental-compaction-batch-limit, work too. docs/reference/flags.md
+                lists them all, with their keys in the configuration file.
                 The start script reads TENON_HEAP, TENON_JAVA_OPTS and JAVA_HOME; see the top of bin/tenon.
                 """);
         return text.toString();
