@@ -26,6 +26,9 @@ import java.util.stream.Stream;
 /** A member, in a cluster with one other, whose file a test damages. The member goes on after it has reported a failure. */
 final class DamagedMember implements AutoCloseable {
     static final String KEY = "cold";
+    /** See docs/formats/engine-mvstore.md. */
+    private static final int MVSTORE_BLOCK_BYTES = 4096 + 16;
+    private static final int MVSTORE_FOOTER_OFFSET = 4096 - 128;
     private static final String NAME = "a";
 
     final ManualCluster cluster;
@@ -100,7 +103,9 @@ final class DamagedMember implements AutoCloseable {
             String content = Files.readString(file, StandardCharsets.ISO_8859_1);
             for (String mark : marks) {
                 for (int place = content.indexOf(mark); place >= 0; place = content.indexOf(mark, place + 1)) {
-                    places.add(place);
+                    if (!isInLastBlockOfAChunk(content, place)) {
+                        places.add(place);
+                    }
                 }
             }
         }
@@ -113,6 +118,11 @@ final class DamagedMember implements AutoCloseable {
                 bytes.write(before ^ 1);
             }
         }
+    }
+
+    /** MVStore pads a chunk with old bytes of its buffer, and reads that block when it opens the file. The middle of the value itself is never there. */
+    private static boolean isInLastBlockOfAChunk(String content, int place) {
+        return content.startsWith("chunk:", place - place % MVSTORE_BLOCK_BYTES + MVSTORE_FOOTER_OFFSET);
     }
 
     Path damageFile() {

@@ -127,7 +127,7 @@ public final class BlockFileStore extends RandomAccessStore {
                 throw new IncompleteCommitException(failure);
             }
             if (failure instanceof OpenPlan.LostStateError) {
-                throw DataUtils.newMVStoreException(DataUtils.ERROR_FILE_CORRUPT, "{0}", failure.getMessage());
+                throw DataUtils.newMVStoreException(DataUtils.ERROR_FILE_CORRUPT, "{0}", failure.getMessage(), failure);
             }
             throw failure;
         }
