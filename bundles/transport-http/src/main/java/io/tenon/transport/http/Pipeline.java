@@ -73,7 +73,7 @@ final class Pipeline {
     }
 
     /** Proposals and other messages take turns, so that neither keeps the other waiting. */
-    private Optional<Message> next() {
+    private synchronized Optional<Message> next() {
         return wasProposal ? waiting.poll().or(this::nextProposal) : nextProposal().or(waiting::poll);
     }
 
@@ -116,8 +116,8 @@ final class Pipeline {
         parts.inbox().unreachable(to.id());
     }
 
-    /** Moves the waiting messages to a stream, which carries all later ones. */
-    void moveTo(OutgoingStream stream) {
+    /** Moves the waiting messages to a stream, which carries all later ones. A request that took one meanwhile would overtake those that have moved. */
+    synchronized void moveTo(OutgoingStream stream) {
         // Proposals first, while the queue has space for all of them: consensus repeats other messages that are left out.
         for (Optional<Message> next = nextProposal(); next.isPresent(); next = nextProposal()) {
             stream.offer(next.get());
