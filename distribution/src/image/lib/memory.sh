@@ -242,6 +242,8 @@ fit_node() {
         processor_option=" -XX:ActiveProcessorCount=$processors"
         [ "$processors" -le "$MIN_PROCESSORS" ] || jvm_mib=$((jvm_mib + (processors - MIN_PROCESSORS) * PROCESSOR_MIB))
     fi
+    # Without fixed thresholds, glibc raises them to the largest freed block. Each arena then keeps up to 64 MiB at its end, where no trim returns it.
+    export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-1048576}" MALLOC_TRIM_THRESHOLD_="${MALLOC_TRIM_THRESHOLD_:-1048576}"
     fit_heap
     memory_options="-Dtenon.limit.mib=$memory_mib -Dtenon.jvm.mib=$jvm_mib$processor_option"
 }

@@ -119,6 +119,15 @@ class HeapTest {
     }
 
     @Test
+    void thresholdsOfMallocAreFixedUnlessTheOperatorSetsThem() throws IOException {
+        String print = "\nfit_node jvm cache /dev/null; heap=$(printenv MALLOC_MMAP_THRESHOLD_ MALLOC_TRIM_THRESHOLD_ | xargs)";
+        String unset = LARGE_HOST + "unset MALLOC_MMAP_THRESHOLD_ MALLOC_TRIM_THRESHOLD_; ";
+        assertEquals("1048576 1048576", run(unset + print, container(4096, 0, 0)).ok());
+        assertEquals("131072 1048576", run(unset + print, container(256, 0, 0)).ok());
+        assertEquals("5000 6000", run(unset + "MALLOC_MMAP_THRESHOLD_=5000 MALLOC_TRIM_THRESHOLD_=6000" + print, container(4096, 0, 0)).ok());
+    }
+
+    @Test
     void settingsOfTheOperatorStayUnderALowLimit() throws IOException {
         assertEquals("64m default 256 180 2 jvm/low-memory.options 4", fitNode("TENON_TUNING=default MALLOC_ARENA_MAX=4", "cache", container(256, 0, 0)));
         assertEquals("128m small 256 120 2 jvm/low-memory.options 2", fitNode("TENON_HEAP=128m", "cache", container(256, 0, 0)));
