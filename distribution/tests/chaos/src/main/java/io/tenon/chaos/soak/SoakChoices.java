@@ -3,7 +3,9 @@ package io.tenon.chaos.soak;
 import io.tenon.chaos.history.WallClock;
 import io.tenon.chaos.member.MemberProcess;
 import io.tenon.chaos.member.ProcessCluster;
+import io.tenon.chaos.network.NamespaceNetwork;
 import io.tenon.chaos.soak.MemberChoices.Choice;
+import io.tenon.harness.FileSearch;
 import io.tenon.harness.KeyFile;
 import io.tenon.harness.OperatorShell;
 import io.tenon.servers.Await;
@@ -11,6 +13,7 @@ import io.tenon.servers.CommandResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +32,8 @@ final class SoakChoices {
     /** The long-lived member gets this update too. The bundle has no state, so its replacement hides no leak. */
     private static final String CLUSTER_BUNDLE = "raft-prevote";
     private static final String CANCELLED_BUNDLE = "mvcc";
+    /** A key that Kubernetes writes at its start, and then every few seconds. */
+    private static final String STORED_NAME = "/registry/masterleases/" + NamespaceNetwork.OWN_HOST;
     private static final String KEPT_FLAG = "quota-backend-bytes";
     private static final String KEPT_BUNDLE = "lease";
     private static final String STOPPED_BUNDLE = "console";
@@ -90,6 +95,9 @@ final class SoakChoices {
             expect(ofMaintained, choice);
             keys.put(members.maintained(), key);
         } else {
+            if (readableFiles().isEmpty()) {
+                throw new ProcessCluster.StuckException("the search finds " + STORED_NAME + " in no plain file, so it cannot check the encryption");
+            }
             rollOut(via, change);
             expect(ofCluster, choice);
             cluster.members().forEach(member -> keys.put(member, key));
@@ -101,9 +109,21 @@ final class SoakChoices {
         return !keys.isEmpty();
     }
 
-    /** Waits until each member has rewritten all its files with its chosen key. */
-    void awaitEncrypted() {
+    /** Waits until each member has rewritten all its files with its chosen key, and then searches the files. */
+    void awaitEncrypted() throws IOException {
         keys.forEach((member, key) -> key.awaitComplete(new OperatorShell(member.data())));
+        List<Path> readable = isEncrypted() ? readableFiles() : List.of();
+        if (!readable.isEmpty()) {
+            throw new ProcessCluster.StuckException("these files of encrypted members have " + STORED_NAME + " in plain text: " + readable);
+        }
+    }
+
+    private List<Path> readableFiles() throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (MemberProcess member : cluster.members()) {
+            FileSearch.find(member.data(), List.of(STORED_NAME)).getOrDefault(STORED_NAME, List.of()).forEach(file -> files.add(member.data().resolve(file)));
+        }
+        return files;
     }
 
     /** Cancels the rollout of a jar while its first member serves with it. The leader would be the last one, so the long-lived member leads. */

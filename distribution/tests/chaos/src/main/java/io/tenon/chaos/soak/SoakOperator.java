@@ -237,6 +237,10 @@ final class SoakOperator {
         Map<ByteString, ByteString> written = keys.write(random);
         announce(LargeDeletion.KEYS + " keys are deleted by one request");
         long revision = keys.delete();
+        int left = keys.read().size();
+        if (left > 0) {
+            around.anomalies.accept(new Anomaly(Anomaly.Kind.WRONG_RECOVERY, left + " keys are left after their deletion at revision " + revision));
+        }
         if (largeDeletions++ % 2 == 0) {
             compact(revision);
         }
