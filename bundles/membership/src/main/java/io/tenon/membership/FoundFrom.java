@@ -1,6 +1,7 @@
 package io.tenon.membership;
 
 import io.tenon.api.config.BadFlagException;
+import io.tenon.api.config.FlagTable;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.encryption.KeyFlags;
 import io.tenon.membership.rules.PeersChoice;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 record FoundFrom(String source, List<String> options) {
     private static final String FLAG = "tenon-found-from";
     private static final String OPTIONS_FLAG = "tenon-found-options";
+    private static final String ENGINE_FLAG = "tenon-storage-engine";
     private static final String KEY_FILE = "--key-file=";
     /** The options that concern the source. The member decides what is written. */
     private static final List<String> WITH_VALUE = List.of("--at=", "--revision=", "--timeline=", "--from=", KEY_FILE, "--bump-revision=", "--temp-dir=",
@@ -58,8 +60,11 @@ record FoundFrom(String source, List<String> options) {
         }
         String memberKey = KeyFlags.source(config);
         if (!memberKey.isEmpty()) {
-            // An encrypted directory has its engine from the beginning.
-            options.addAll(List.of("--encryption-key-file=" + memberKey, "--engine=" + config.storage().engine()));
+            options.add("--encryption-key-file=" + memberKey);
+        }
+        // An encrypted directory has its engine from the beginning, and a restored choice may bring a key too.
+        if (!memberKey.isEmpty() || !config.text(ENGINE_FLAG).equals(FlagTable.find(ENGINE_FLAG).orElseThrow().defaultValue())) {
+            options.add("--engine=" + config.storage().engine());
         }
         String backup = config.flags().getOrDefault("tenon-backup-url", "");
         if (!backup.isEmpty()) {

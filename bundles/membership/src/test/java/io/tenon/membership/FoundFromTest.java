@@ -50,6 +50,13 @@ class FoundFromTest {
     }
 
     @Test
+    void configuredEngineIsGivenInCaseAChoiceEncryptsTheDirectory() {
+        NodeConfig config = config("tenon-storage-engine", "rocksdb");
+        List<String> words = FoundFrom.of(config).orElseThrow().arguments(config, Path.of("new"));
+        assertTrue(words.contains("--engine=rocksdb"), words.toString());
+    }
+
+    @Test
     void encryptedMemberIsRecoveredWithItsKeyAndEngine() {
         List<BundleFlags> before = List.copyOf(DeclaredFlags.bundles());
         DeclaredFlags.replace(Stream.concat(before.stream(), Stream.of(BundleFlags.parse("cipher", "encrypts-with = test-key\n[test-key]\nhelp = a key\n"))).toList());

@@ -121,15 +121,15 @@ class EncryptionIT {
         Path lost = folder.resolve("lost");
         server = TenonServer.start(lost, "--tenon-rollout=insecure");
         KeyFile key = KeyFile.create(folder.resolve("chosen.key"));
-        Await.value("the rollout", () -> server.shell().run("rollout set " + KeyFile.FLAG + "=" + key.path() + " --yes --observe 1s"),
-                result -> result.exitCode() == 0);
+        String keys = KeyFile.FLAG + "=" + key.path() + " tenon-backup-key-file=" + KeyFile.create(folder.resolve("backup.key")).path();
+        Await.value("the rollout", () -> server.shell().run("rollout set " + keys + " --yes --observe 1s"), result -> result.exitCode() == 0);
         key.awaitComplete(server.shell());
         server.close();
         data = folder.resolve("recovered");
         String report = CommandResult.of(ServerKind.TENON.requireProgram().toString(), "util", "recover", lost.toString(), "--data-dir=" + data,
                 "--name=default", "--encryption-key-file=" + key.path()).ok();
         assertTrue(report.contains("which the member reads from " + key.path()), report);
-        server = TenonServer.start(data, "--tenon-rollout=insecure");
+        server = TenonServer.start(data, "--tenon-rollout=insecure", "--tenon-backup-url=" + folder.resolve("backup"));
         key.awaitComplete(server.shell());
         server.kill();
         server.start();

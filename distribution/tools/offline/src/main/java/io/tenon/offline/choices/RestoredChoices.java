@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** The cluster's choices that a recovery gives to its members, and the report on them. {@link ChoiceOptions} makes it. One thread. */
 public final class RestoredChoices {
     private static final String BACKUP_URL = "setting/tenon-backup-url";
-    private static final String KEY_FILE = "setting/" + GivenKeys.FLAG;
+    private static final String BACKUP_KEY_FLAG = "tenon-backup-key-file";
     private static final String JARS = "tenon/rollout/jars";
     private static final Pattern DIGEST = Pattern.compile(".* sha256:([0-9a-f]{64})");
 
@@ -129,7 +129,11 @@ public final class RestoredChoices {
 
     /** The source of the key that a member will adopt; empty if no choice encrypts it. */
     public Optional<String> keySourceOf(String name) {
-        return valueFor(name, given().stream().filter(choice -> choice.subject().equals(KEY_FILE) && choice.rule() != Rule.SET_ASIDE))
+        return settingOf(name, GivenKeys.FLAG);
+    }
+
+    private Optional<String> settingOf(String name, String flag) {
+        return valueFor(name, given().stream().filter(choice -> choice.subject().equals("setting/" + flag) && choice.rule() != Rule.SET_ASIDE))
                 .filter(value -> !value.isEmpty());
     }
 
@@ -160,9 +164,7 @@ public final class RestoredChoices {
         DurableFiles.sync(jars);
         ChoiceFiles.write(ChoiceFiles.restored(member), document());
         if (keys.isFrom(keySourceOf(name))) {
-            // The member has to open its log before it can adopt any choice. The adoption then replaces this copy.
-            ChoiceStore.ofMember(member).write(Choices.NONE.with(new ChosenFlags(Map.of(), List.of()).choice(GivenKeys.FLAG, keySourceOf(name).orElseThrow())
-                    .by(Scope.CLUSTER, "a recovery")));
+            ChoiceStore.ofMember(member).write(copiesOfKeys(name));
         }
         Optional<String> url = valueFor(name, backupChoices());
         Optional<String> origin = url.flatMap(chosen -> isCopy ? Optional.of(OriginalTarget.textOfCopy(chosen))
@@ -171,6 +173,20 @@ public final class RestoredChoices {
             create(member, Path.of(BackupReader.ORIGIN_FILE).getParent().toString());
             ChoiceFiles.write(member.resolve(BackupReader.ORIGIN_FILE), origin.map(ByteString::copyFromUtf8));
         }
+    }
+
+    /**
+     * The member has to open its log before it can adopt any choice, and an encrypted member refuses a backup without a key. The adoption replaces these
+     * copies.
+     */
+    private Choices copiesOfKeys(String name) {
+        Choices copies = Choices.NONE;
+        for (String flag : List.of(GivenKeys.FLAG, BACKUP_KEY_FLAG)) {
+            for (String value : settingOf(name, flag).stream().toList()) {
+                copies = copies.with(new ChosenFlags(Map.of(), List.of()).choice(flag, value).by(Scope.CLUSTER, "a recovery"));
+            }
+        }
+        return copies;
     }
 
     private static Path create(Path member, String folders) throws IOException {

@@ -53,7 +53,8 @@ public record MemberKeys(KeyRecord recorded, List<DataKey> all, Optional<SealedF
      */
     public Optional<String> describeNew(Optional<String> chosen) {
         return Optional.of(recorded.current()).filter(KeyRecord.RecordedKey::isKey)
-                .map(key -> Engines.printable("with the key " + key.id() + (isFrom(chosen) ? ", which the member reads from "
-                        : ", so the member needs --" + GivenKeys.FLAG + " ") + key.source()));
+                .map(key -> Engines.printable("with the key " + key.id() + (isFrom(chosen)
+                        ? ", which the member reads from " + key.source() + "; its --" + GivenKeys.FLAG + " must not name another key"
+                        : ", so the member needs --" + GivenKeys.FLAG + " " + key.source())));
     }
 }
