@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 public final class TravelRules {
     private static final Pattern PATH = Pattern.compile(".*-(file|dir|path|folder|directory)|log-outputs");
     /** Each member reads its own copy of the file, so the key itself does not travel. */
-    private static final Set<String> KEY_FILES = Set.of("tenon-encryption-key-file", "tenon-backup-key-file");
+    static final Set<String> KEY_FILES = Set.of("tenon-encryption-key-file", "tenon-backup-key-file");
     private static final Pattern TRUST = Pattern.compile("(.*-)?(tls|certs?|cacert|cipher|password|secret|credentials?|insecure|unsafe|auth|bcrypt|pprof)(-.*)?"
             + "|.*-(key|token)|tenon-rollout.*|tenon-backup-allow-plain");
     private static final Pattern OWN = Pattern.compile("name|.*-urls|initial-cluster.*|discovery.*|force-new-cluster|distributed-tracing-instance-id"

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.NodeIdentity;
+import io.tenon.rollout.record.ClusterRecord;
 import io.tenon.rollout.record.MemberReport;
 import io.tenon.rollout.record.PeerView.Presence;
 import io.tenon.rollout.record.RecordCodec;
@@ -186,11 +187,9 @@ public final class ReportExchange {
                     : new Answer(link.askedMillis, Presence.FOREIGN, "runs " + access.program(peer), Optional.empty());
         } else if (answer.status() == 403) {
             return new Answer(link.askedMillis, Presence.REFUSING, firstLine(answer), Optional.empty());
-        } else if (answer.status() != 200 || answer.body().size() > MAX_REPORT_BYTES) {
-            return absent(link, "has no report: " + (answer.status() == 200 ? "it is too large" : answer.status() + " " + firstLine(answer)));
         }
         try {
-            ReportMessage message = RecordCodec.decode(answer.body().toStringUtf8(), ReportMessage.class);
+            ReportMessage message = decode(answer);
             if (message.cluster() != identity.clusterId() || message.member() != peer) {
                 return absent(link, "does not answer: another member has its address " + url);
             }
@@ -199,8 +198,33 @@ public final class ReportExchange {
             Optional<String> refusal = message.refusal().or(() -> access.trust().refusal(url).map(reason -> "is not trusted, because this member " + reason));
             return new Answer(link.askedMillis, refusal.isPresent() ? Presence.REFUSING : Presence.PRESENT, refusal.orElse(""),
                     Optional.of(refusal.isPresent() ? message.report().statusOnly() : message.report()));
+        } catch (IOException unusable) {
+            return absent(link, unusable.getMessage());
+        }
+    }
+
+    /**
+     * The record in the answer to a process that is no member. Empty if the peer has no rollouts, or gives this process no choices.
+     *
+     * @throws IOException the message is the rest of a sentence about the peer
+     */
+    static Optional<ClusterRecord> recordIn(PeerAnswer answer) throws IOException {
+        if (answer.status() == 404 || answer.status() == 403) {
+            return Optional.empty();
+        }
+        ReportMessage message = decode(answer);
+        return Optional.of(message.report().record()).filter(_ -> message.refusal().isEmpty());
+    }
+
+    /** @throws IOException the message is the rest of a sentence about the peer */
+    private static ReportMessage decode(PeerAnswer answer) throws IOException {
+        if (answer.status() != 200 || answer.body().size() > MAX_REPORT_BYTES) {
+            throw new IOException("has no report: " + (answer.status() == 200 ? "it is too large" : answer.status() + " " + firstLine(answer)));
+        }
+        try {
+            return RecordCodec.decode(answer.body().toStringUtf8(), ReportMessage.class);
         } catch (IOException malformed) {
-            return absent(link, "has no report: " + malformed.getMessage());
+            throw new IOException("has no report: " + malformed.getMessage(), malformed);
         }
     }
 

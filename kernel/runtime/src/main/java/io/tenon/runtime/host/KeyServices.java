@@ -67,9 +67,12 @@ final class KeyServices {
         };
     }
 
-    /** As {@link DirectoryKeys#load}. */
+    /** As {@link DirectoryKeys#load}. A member without data reads its keys again if a lasting choice has changed them, as one does before a join. */
     Optional<Lack> load(Node node, LogStore log, StorageEngine engine) throws IOException, StartRefusedException {
-        Optional<Lack> lack = isOffered ? Optional.empty() : keys.load(engine, node.contents(log));
+        if (change.isLastingChangePending() && node.contents(log) == DirectoryKeys.Contents.NONE) {
+            keys.unload();
+        }
+        Optional<Lack> lack = keys.isLoaded() ? Optional.empty() : keys.load(engine, node.contents(log));
         offerIfLoaded();
         return lack;
     }

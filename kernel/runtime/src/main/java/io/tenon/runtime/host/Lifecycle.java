@@ -46,6 +46,7 @@ import io.tenon.spi.discovery.Applicant;
 import io.tenon.spi.discovery.ClusterDiscovery;
 import io.tenon.spi.election.ElectionOption;
 import io.tenon.spi.node.ClientDrain;
+import io.tenon.spi.node.JoinStep;
 import io.tenon.spi.node.StartCheck;
 import io.tenon.spi.storage.StorageEngine;
 import io.tenon.spi.storage.export.DatabaseForm;
@@ -92,6 +93,7 @@ final class Lifecycle implements ProviderTracker.Listener {
     private final StartKind startKind;
     private final Node node;
     private final KeyServices keys;
+    private final JoinSteps joinSteps;
     private final StartGate gate;
     private final ProblemSources problemSources;
     private final StatusService status;
@@ -137,12 +139,12 @@ final class Lifecycle implements ProviderTracker.Listener {
         node = new Node(config, new Node.Environment(services.loopsOfMember(), new LocalEngineDirectory(DataDirectory.of(config), keys.keyring()),
                 System::currentTimeMillis, new Random()::nextLong, startKind, services.peerAddresses(), services.databaseFiles(), shutdown::fail));
         shutdown.adviseOnFailure(node::trialAdvice);
-        gate = new StartGate(node, providerTracker, new StartGate.Inputs(startKind, services.databaseFiles(), services.options(), keys::load));
+        joinSteps = new JoinSteps(providerTracker, this::bundlesStart, () -> thread.execute(this::bootIfWaiting));
+        gate = new StartGate(node, providerTracker, new StartGate.Inputs(startKind, services.databaseFiles(), services.options(), keys::load, joinSteps));
         problemSources = new ProblemSources(bundles);
         status = new StatusService(config, services, this::startLacks, problemSources);
         authRequirement = new AuthRequirement(config, services.slots().service(Gate.class));
-        var progress = new StartChecks.Progress(() -> services.slots().isProvided(Gate.class),
-                () -> bundles.getBundle(0).getState() == Bundle.STARTING || trialVersions.isStarting(), this::expectsCheckBack);
+        var progress = new StartChecks.Progress(() -> services.slots().isProvided(Gate.class), this::bundlesStart, this::expectsCheckBack);
         startChecks = new StartChecks(config, () -> providerTracker.withBundleNames(StartCheck.class), progress, shutdown::fail);
         readiness = new Readiness(thread, this::mayServe, services.slots().cluster()::clusterVersion, this::isEnding);
         versions = new VersionsFile(config, services.slots().cluster(), thread);
@@ -173,13 +175,17 @@ final class Lifecycle implements ProviderTracker.Listener {
     void start() throws InvalidSyntaxException {
         Stream<Class<?>> registered = registries.stream().map(Seat::contract);
         providerTracker.track(Stream.of(registered, services.slots().contracts().stream(), MemberSeats.CONTRACTS.stream(), KeyServices.CONTRACTS.stream(),
-                        Stream.of(StartCheck.class, ClientDrain.class, Lack.class))
+                        Stream.of(JoinStep.class, StartCheck.class, ClientDrain.class, Lack.class))
                 .flatMap(contracts -> contracts).distinct().toList());
         thread.executeIn(WARNING_INTERVAL_NANOS, this::warnWhileWaiting);
     }
 
     void supervise(NodeHealth.StartListener listener) {
         supervisor = Optional.of(listener);
+    }
+
+    private boolean bundlesStart() {
+        return bundles.getBundle(0).getState() == Bundle.STARTING || trialVersions.isStarting();
     }
 
     private List<Lack> startLacks() {
@@ -264,7 +270,7 @@ final class Lifecycle implements ProviderTracker.Listener {
     }
 
     private void left(Object provider, Bundle bundle) throws IOException {
-        if (provider instanceof StartCheck || provider instanceof ClientDrain || provider instanceof Lack) {
+        if (provider instanceof JoinStep || provider instanceof StartCheck || provider instanceof ClientDrain || provider instanceof Lack) {
             return; // These have no seat: they are looked up when they are needed.
         }
         try {
@@ -378,6 +384,7 @@ final class Lifecycle implements ProviderTracker.Listener {
     void stopMember(Consumer<Duration> postponeExit, LongConsumer stopFilters) {
         boolean first = !stopping.getAndSet(true);
         startKind.giveUp();
+        joinSteps.stop();
         keys.change().stopping();
         if (first && !shutdown.isFailure() && state instanceof NodeState.Running running) {
             Duration timeout = config.timing().requestTimeout();

@@ -13,6 +13,7 @@ import io.tenon.spi.log.LogStore;
 import io.tenon.spi.state.StateMachine;
 import io.tenon.spi.storage.StorageEngine;
 import java.io.IOException;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +30,7 @@ final class StartGate {
     private volatile Supplier<List<Lack>> lacks = List::of;
 
     /** Start-up inputs that are not OSGi services. */
-    record Inputs(StartKind kind, EtcdDatabaseFiles databaseFiles, ElectionOptions options, Keys keys) {
+    record Inputs(StartKind kind, EtcdDatabaseFiles databaseFiles, ElectionOptions options, Keys keys, JoinSteps joinSteps) {
     }
 
     /** As {@link KeyServices#load}. */
@@ -60,6 +61,8 @@ final class StartGate {
         if (!missing.isEmpty()) {
             return Optional.empty();
         }
+        // The steps may change the key, so this is read before the keys are.
+        boolean mayJoin = known.joinSteps().isDone();
         Optional<Lack> keyProvider = known.keys().load(node, log.get(), engine.get());
         if (keyProvider.isPresent()) {
             lacks = () -> List.of(keyProvider.get());
@@ -68,6 +71,12 @@ final class StartGate {
         Optional<Supplier<Lack>> awaited = known.kind().awaited(node, log.get());
         if (awaited.isPresent()) {
             lacks = () -> List.of(awaited.get().get());
+            return Optional.empty();
+        }
+        List<URI> peers = mayJoin ? List.of() : known.kind().peersToJoin();
+        if (!peers.isEmpty() && node.isNew(log.get())) {
+            known.joinSteps().begin(peers);
+            lacks = () -> List.of(known.joinSteps().lack());
             return Optional.empty();
         }
         // A data directory of etcd cannot be opened before its database can be read.

@@ -81,7 +81,8 @@ class StartGateTest {
         StartKind kind = StartKind.of(config, new StartKind.Host(thread, providers, addresses, _ -> Assertions.fail("no flag asks for an offer"), () -> { }));
         var node = new Node(config, new Node.Environment(new ManualLoopHost(), new LocalEngineDirectory(DataDirectory.of(config)), () -> 0, () -> 0,
                 kind, addresses, files, Assertions::fail));
-        return new StartGate(node, providers, new StartGate.Inputs(kind, files, new ElectionOptions(), (_, _, _) -> Optional.empty()));
+        return new StartGate(node, providers, new StartGate.Inputs(kind, files, new ElectionOptions(), (_, _, _) -> Optional.empty(),
+                new JoinSteps(providers, () -> false, () -> { })));
     }
 
     @ParameterizedTest

@@ -7,6 +7,8 @@ import io.tenon.spi.discovery.ClusterDiscovery;
 import io.tenon.spi.log.LogStore;
 import io.tenon.spi.transport.PeerCalls;
 import java.io.IOException;
+import java.net.URI;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +52,12 @@ final class ConfiguredStart extends FirstStart implements StartKind {
             host.thread().executeIn(PEERS_AWAITED_NANOS, host.again());
         }
         return System.nanoTime() - peersAwaitedSinceNanos.getAsLong() < PEERS_AWAITED_NANOS;
+    }
+
+    @Override
+    public List<URI> peersToJoin() {
+        NodeConfig config = configured.get();
+        return config.bootstrap().state() == NodeConfig.Bootstrap.State.EXISTING ? JoiningMember.addressesOfOthers(config) : List.of();
     }
 
     @Override

@@ -8,11 +8,13 @@ import io.tenon.api.status.Lack;
 import io.tenon.runtime.member.Node;
 import io.tenon.runtime.member.folder.ApplicantDisk;
 import io.tenon.runtime.member.folder.DataDirectory;
+import io.tenon.runtime.member.peer.PeerAddresses;
 import io.tenon.spi.discovery.Applicant;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogIdentity;
 import io.tenon.spi.log.LogStore;
 import java.io.IOException;
+import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -56,6 +58,13 @@ final class ManagedStart implements StartKind {
             withdrawal = Optional.of(host.offer().apply(applicant(disk.memberId(), disk.formerClusterId())));
         }
         return Optional.of(() -> new Lack("a place in the cluster", "the start of the node", reason));
+    }
+
+    @Override
+    public List<URI> peersToJoin() {
+        return place.filter(given -> given.beginning().entries().isEmpty()).stream()
+                .flatMap(given -> given.members().stream().filter(member -> member.id() != given.beginning().identity().memberId()))
+                .flatMap(member -> PeerAddresses.urls(member).stream()).toList();
     }
 
     @Override

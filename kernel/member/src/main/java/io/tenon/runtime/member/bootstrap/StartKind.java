@@ -11,6 +11,8 @@ import io.tenon.spi.discovery.Applicant;
 import io.tenon.spi.discovery.ClusterDiscovery;
 import io.tenon.spi.log.LogStore;
 import java.io.IOException;
+import java.net.URI;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -48,6 +50,9 @@ public sealed interface StartKind extends Bootstrap, AutoCloseable permits Confi
 
     /** Why the member cannot start yet; empty if it can. The reason may change over time, and any thread may ask for it. */
     Optional<Supplier<Lack>> awaited(Node node, LogStore log) throws IOException, StartRefusedException;
+
+    /** The peer URLs of the other members, if a member without a log joins a running cluster. Known once {@link #awaited} is empty. */
+    List<URI> peersToJoin();
 
     /** The bundle of this provider stops. */
     default void left(ClusterDiscovery provider) {

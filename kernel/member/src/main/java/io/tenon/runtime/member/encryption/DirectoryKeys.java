@@ -105,6 +105,11 @@ public final class DirectoryKeys {
         return Optional.empty();
     }
 
+    /** Lets {@link #load} begin again, for a directory without data. */
+    public synchronized void unload() {
+        isLoaded = false;
+    }
+
     /** The data of a directory. A database of etcd is plain, whatever the record says. */
     public enum Contents { NONE, LOG_OR_STORE, DATABASE_OF_ETCD }
 
@@ -176,6 +181,11 @@ public final class DirectoryKeys {
     /** True if the flag names another source than that of the current key. */
     boolean isPending() {
         return isLoaded && !KeyFlags.source(config).equals(state.record.current().source());
+    }
+
+    /** As {@link #isPending()}, if the flag names this source. */
+    boolean isPending(String source) {
+        return isPending() && KeyFlags.source(config).equals(source);
     }
 
     /**

@@ -103,6 +103,11 @@ public final class KeyChange implements EncryptionStatus.Source, ProblemSource {
         wake();
     }
 
+    /** True if the flag names a key that is not in force, and the next start will have it too. */
+    public boolean isLastingChangePending() {
+        return keys.isPending(nextSource);
+    }
+
     /** Looks for work at once. */
     public synchronized void wake() {
         if (thread.isEmpty() && node.isPresent() && (keys.isPending() || !keys.state().record().equals(KeyRecord.PLAIN))) {
