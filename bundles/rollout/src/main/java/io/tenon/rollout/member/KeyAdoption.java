@@ -7,6 +7,7 @@ import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.encryption.KeyFlags;
 import io.tenon.rollout.peer.PeerTrust;
 import io.tenon.rollout.peer.RecordQuery;
+import io.tenon.rollout.peer.RecordQuery.PeerReport;
 import io.tenon.rollout.record.ChoiceSubject;
 import io.tenon.rollout.record.ClusterChoices;
 import io.tenon.rollout.record.ClusterRecord;
@@ -14,6 +15,7 @@ import io.tenon.spi.node.JoinStep;
 import io.tenon.spi.transport.PeerCalls;
 import java.io.IOException;
 import java.net.URI;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,15 +42,32 @@ public final class KeyAdoption implements JoinStep {
 
     @Override
     public void beforeJoin(List<URI> peers) throws IOException, InterruptedException {
-        if (!KeyFlags.source(config).isEmpty()) {
+        Optional<ChoiceSubject> dataKey = KeyFlags.declared().map(KeyFlags::flag).map(ChoiceSubject::setting);
+        if (dataKey.isEmpty() || !KeyFlags.source(config).isEmpty()) {
             return;
         }
-        ClusterChoices accepted = new RecordQuery(calls, PeerTrust.of(config)).newest(peers).map(ClusterRecord::accepted).orElse(ClusterChoices.NONE);
+        List<PeerReport> reports = new RecordQuery(calls, PeerTrust.of(config)).reports(peers).stream()
+                .filter(peer -> peer.report().record().exists()).toList();
+        Optional<ClusterRecord> newest = reports.stream().filter(peer -> peer.distrust().isEmpty()).map(peer -> peer.report().record())
+                .max(Comparator.comparing(ClusterRecord::version));
+        if (newest.isPresent()) {
+            adopt(newest.get().accepted(), dataKey.get());
+            return;
+        }
+        Optional<String> distrust = reports.stream().filter(peer -> !peer.report().status().values().getOrDefault(dataKey.get(), "").isEmpty())
+                .flatMap(peer -> peer.distrust().stream()).findFirst();
+        if (distrust.isPresent()) {
+            throw new IOException("the cluster may have chosen encryption, but " + distrust.get() + ". Correct that, or give this member a key in --"
+                    + dataKey.get().name());
+        }
+    }
+
+    private void adopt(ClusterChoices accepted, ChoiceSubject dataKey) throws IOException {
         Map<ChoiceSubject, String> chosen = accepted.of(config.name());
         var policy = new MemberPolicy(MemberPolicy.locks(config), false);
         List<ChoiceSubject> keys = TravelRules.KEY_FILES.stream().map(ChoiceSubject::setting)
                 .filter(key -> !chosen.getOrDefault(key, "").isEmpty() && policy.refusal(key, Optional.of(chosen.get(key))).isEmpty()).toList();
-        if (KeyFlags.declared().map(KeyFlags::flag).map(ChoiceSubject::setting).filter(keys::contains).isEmpty()) {
+        if (!keys.contains(dataKey)) {
             return;
         }
         var translation = new ChoiceTranslation(accepted, config.name());

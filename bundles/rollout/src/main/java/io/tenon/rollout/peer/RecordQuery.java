@@ -2,7 +2,7 @@ package io.tenon.rollout.peer;
 
 import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
-import io.tenon.rollout.record.ClusterRecord;
+import io.tenon.rollout.record.MemberReport;
 import io.tenon.spi.transport.PeerAnswer;
 import io.tenon.spi.transport.PeerCalls;
 import io.tenon.spi.transport.PeerRequest;
@@ -10,66 +10,81 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
-/** Asks for the cluster's record on behalf of a process that is no member yet, and so has no {@link ReportExchange}. Thread-safe. */
+/** Asks for the members' reports on behalf of a process that is no member yet, and so has no {@link ReportExchange}. Thread-safe. */
 public record RecordQuery(PeerCalls calls, PeerTrust trust) {
     private static final PeerRequest QUESTION = new PeerRequest("GET", ReportExchange.PATH, "from=0&stamp=0", Map.of(), ByteString.EMPTY);
     private static final Duration TIMEOUT = Duration.ofMillis(ReportExchange.FIRST_ANSWER_TIMEOUT_MILLIS);
-    /** How long the other peers are awaited after the first record, so that a silent one costs little time. */
+    /** How long the other peers are awaited after the first informed one, so that a silent one costs little time. */
     private static final Duration STRAGGLER_TIMEOUT = Duration.ofSeconds(1);
-    /** The first handshakes of a new JVM may time out. */
-    private static final int MAX_ATTEMPTS = 2;
 
-    private record Outcome(URI url, Optional<PeerAnswer> answer) {
+    /** @param distrust why this process and the peer exchange no choices, as a sentence. The report then has only its status */
+    public record PeerReport(MemberReport report, Optional<String> distrust) {
+        /** False for a peer that may be new itself. */
+        private boolean isInformed() {
+            return report.record().exists() || report.status().obstacle().isEmpty();
+        }
+    }
+
+    /** @param failure why the peer has told neither its report nor that it has none */
+    private record Outcome(URI url, boolean isAnswered, Optional<PeerReport> report, Optional<String> failure) {
+        private boolean isInformed() {
+            return report.filter(PeerReport::isInformed).isPresent();
+        }
     }
 
     /**
-     * The newest record of the trusted peers. Blocks. Empty if none of them has rollouts, or none answers; the join then reports the latter.
+     * The reports of the peers that have rollouts. Blocks.
      *
-     * @throws IOException a peer runs, but cannot tell its record now, and no other has told one
+     * @throws IOException the cluster's choices are unknown, because no peer answers, or because a trusted one fails and no other is informed
      */
-    public Optional<ClusterRecord> newest(List<URI> peers) throws IOException, InterruptedException {
-        List<URI> trusted = peers.stream().filter(url -> trust.refusal(url).isEmpty()).toList();
-        List<ClusterRecord> records = new ArrayList<>();
-        List<String> failures = new ArrayList<>();
-        boolean isAnswered = false;
-        for (int attempt = 0; attempt < MAX_ATTEMPTS && !isAnswered; attempt++) {
-            for (Outcome outcome : ask(trusted)) {
-                isAnswered = true;
-                try {
-                    ReportExchange.recordIn(outcome.answer.orElseThrow()).ifPresent(records::add);
-                } catch (IOException unusable) {
-                    failures.add(outcome.url + " " + unusable.getMessage());
-                }
-            }
+    public List<PeerReport> reports(List<URI> peers) throws IOException, InterruptedException {
+        List<Outcome> outcomes = trust.mode() == PeerTrust.Mode.OFF ? List.of() : ask(peers);
+        List<Outcome> trusted = outcomes.stream().filter(outcome -> trust.refusal(outcome.url).isEmpty()).toList();
+        boolean isSilent = outcomes.stream().noneMatch(Outcome::isAnswered) && peers.stream().anyMatch(url -> trust.refusal(url).isEmpty());
+        boolean fails = trusted.stream().anyMatch(outcome -> outcome.isAnswered && outcome.failure.isPresent());
+        if (isSilent || fails && outcomes.stream().noneMatch(Outcome::isInformed)) {
+            throw new IOException("it asks the other members whether the cluster has chosen encryption" + trusted.stream()
+                    .flatMap(outcome -> outcome.failure.map(failure -> "; " + outcome.url + " " + failure).stream()).collect(Collectors.joining())
+                    + ". Start a member, or its bundle rollout; or start this one with --tenon-rollout=off to join without the cluster's choices");
         }
-        if (records.isEmpty() && !failures.isEmpty()) {
-            throw new IOException("it asks the other members for the cluster's choices; " + String.join("; ", failures));
-        }
-        return records.stream().max(Comparator.comparing(ClusterRecord::version));
+        return outcomes.stream().flatMap(outcome -> outcome.report.stream()).toList();
     }
 
-    /** The outcomes that have an answer. */
     private List<Outcome> ask(List<URI> urls) throws InterruptedException {
         BlockingQueue<Outcome> arrivals = new LinkedBlockingQueue<>();
-        urls.forEach(url -> calls.call(url, QUESTION, TIMEOUT,
-                Reply.of(answer -> arrivals.add(new Outcome(url, Optional.of(answer))), _ -> arrivals.add(new Outcome(url, Optional.empty())))));
+        urls.forEach(url -> calls.call(url, QUESTION, TIMEOUT, Reply.of(answer -> arrivals.add(outcome(url, answer)),
+                refusal -> arrivals.add(new Outcome(url, false, Optional.empty(), Optional.of("does not answer: " + refusal.text()))))));
         List<Outcome> outcomes = new ArrayList<>();
         while (outcomes.size() < urls.size()) {
-            boolean hasReport = outcomes.stream().flatMap(outcome -> outcome.answer.stream()).anyMatch(answer -> answer.status() == 200);
-            Outcome next = arrivals.poll(hasReport ? STRAGGLER_TIMEOUT.toMillis() : ReportExchange.LOST_CALL_MILLIS, TimeUnit.MILLISECONDS);
+            Outcome next = arrivals.poll(outcomes.stream().anyMatch(Outcome::isInformed) ? STRAGGLER_TIMEOUT.toMillis() : ReportExchange.LOST_CALL_MILLIS,
+                    TimeUnit.MILLISECONDS);
             if (next == null) {
                 break;
             }
             outcomes.add(next);
         }
-        return outcomes.stream().filter(outcome -> outcome.answer.isPresent()).toList();
+        return outcomes;
+    }
+
+    private Outcome outcome(URI url, PeerAnswer answer) {
+        if (answer.status() == 404 || answer.status() == 403) {
+            return new Outcome(url, true, Optional.empty(), Optional.empty());
+        }
+        try {
+            ReportExchange.ReportMessage message = ReportExchange.decode(answer);
+            Optional<String> distrust = trust.refusal(url).map("this member "::concat).or(() -> message.refusal().map(reason -> url + " " + reason));
+            return new Outcome(url, true, Optional.of(new PeerReport(distrust.isPresent() ? message.report().statusOnly() : message.report(), distrust)),
+                    Optional.empty());
+        } catch (IOException unusable) {
+            return new Outcome(url, true, Optional.empty(), Optional.of(unusable.getMessage()));
+        }
     }
 }

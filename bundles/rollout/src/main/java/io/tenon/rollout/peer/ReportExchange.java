@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.tenon.api.Reply;
 import io.tenon.api.cluster.MemberIds;
 import io.tenon.api.cluster.NodeIdentity;
-import io.tenon.rollout.record.ClusterRecord;
 import io.tenon.rollout.record.MemberReport;
 import io.tenon.rollout.record.PeerView.Presence;
 import io.tenon.rollout.record.RecordCodec;
@@ -75,7 +74,7 @@ public final class ReportExchange {
      * @param stamp   changes with the report
      * @param refusal why the member accepts no choices from the one that asks. The report then has only its status
      */
-    private record ReportMessage(long cluster, long member, long stamp, Optional<String> refusal, MemberReport report) {
+    record ReportMessage(long cluster, long member, long stamp, Optional<String> refusal, MemberReport report) {
 
         ReportMessage {
             Objects.requireNonNull(refusal, "refusal");
@@ -203,21 +202,8 @@ public final class ReportExchange {
         }
     }
 
-    /**
-     * The record in the answer to a process that is no member. Empty if the peer has no rollouts, or gives this process no choices.
-     *
-     * @throws IOException the message is the rest of a sentence about the peer
-     */
-    static Optional<ClusterRecord> recordIn(PeerAnswer answer) throws IOException {
-        if (answer.status() == 404 || answer.status() == 403) {
-            return Optional.empty();
-        }
-        ReportMessage message = decode(answer);
-        return Optional.of(message.report().record()).filter(_ -> message.refusal().isEmpty());
-    }
-
     /** @throws IOException the message is the rest of a sentence about the peer */
-    private static ReportMessage decode(PeerAnswer answer) throws IOException {
+    static ReportMessage decode(PeerAnswer answer) throws IOException {
         if (answer.status() != 200 || answer.body().size() > MAX_REPORT_BYTES) {
             throw new IOException("has no report: " + (answer.status() == 200 ? "it is too large" : answer.status() + " " + firstLine(answer)));
         }

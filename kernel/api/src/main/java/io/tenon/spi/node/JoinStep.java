@@ -11,7 +11,7 @@ import java.util.List;
 public interface JoinStep {
 
     /**
-     * Called on a thread of its own, when the installation's bundles have started. May block; a stop of the node interrupts it.
+     * Called on a thread of its own, when the node's bundles have started. May block; a stop of the node interrupts it.
      *
      * @param peers the peer URLs of the other members
      * @throws IOException the member must not join yet. The kernel logs the message as the reason of the wait, and calls all steps again

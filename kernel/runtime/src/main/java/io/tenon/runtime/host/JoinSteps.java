@@ -19,25 +19,32 @@ final class JoinSteps {
 
     private final DeployedProviders providers;
     private final BooleanSupplier bundlesStart;
+    private final Runnable startAddedJars;
     private final Runnable onDone;
     private final Thread thread = Thread.ofPlatform().daemon().name("tenon-join").unstarted(this::run);
     private volatile List<URI> peers = List.of();
     private volatile String reason = "the bundles prepare the member";
     private volatile boolean isDone;
 
-    /** @param bundlesStart true while a bundle may still bring a step */
-    JoinSteps(DeployedProviders providers, BooleanSupplier bundlesStart, Runnable onDone) {
+    /**
+     * @param bundlesStart   true while a bundle of the installation may still bring a step
+     * @param startAddedJars blocks until the added jars have started too
+     */
+    JoinSteps(DeployedProviders providers, BooleanSupplier bundlesStart, Runnable startAddedJars, Runnable onDone) {
         this.providers = providers;
         this.bundlesStart = bundlesStart;
+        this.startAddedJars = startAddedJars;
         this.onDone = onDone;
     }
 
-    /** Idempotent. */
-    synchronized void begin(List<URI> others) {
-        if (thread.getState() == Thread.State.NEW) {
-            peers = List.copyOf(others);
-            thread.start();
-        }
+    /** Called at most once. */
+    void begin(List<URI> others) {
+        peers = List.copyOf(others);
+        thread.start();
+    }
+
+    boolean hasBegun() {
+        return thread.getState() != Thread.State.NEW;
     }
 
     boolean isDone() {
@@ -69,11 +76,12 @@ final class JoinSteps {
 
     private boolean attempt() throws InterruptedException {
         try {
+            startAddedJars.run();
             for (JoinStep step : providers.all(JoinStep.class)) {
                 step.beforeJoin(peers);
             }
             return true;
-        } catch (IOException | RuntimeException | LinkageError failure) {
+        } catch (IOException | RuntimeException | Error failure) {
             LOG.debug("a step before joining has failed", failure);
             reason = failure instanceof IOException ? failure.getMessage() : "a bundle has failed: " + failure;
             return false;

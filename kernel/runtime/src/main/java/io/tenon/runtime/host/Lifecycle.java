@@ -139,7 +139,8 @@ final class Lifecycle implements ProviderTracker.Listener {
         node = new Node(config, new Node.Environment(services.loopsOfMember(), new LocalEngineDirectory(DataDirectory.of(config), keys.keyring()),
                 System::currentTimeMillis, new Random()::nextLong, startKind, services.peerAddresses(), services.databaseFiles(), shutdown::fail));
         shutdown.adviseOnFailure(node::trialAdvice);
-        joinSteps = new JoinSteps(providerTracker, this::bundlesStart, () -> thread.execute(this::bootIfWaiting));
+        joinSteps = new JoinSteps(providerTracker, this::bundlesStart, () -> supervisor.ifPresent(NodeHealth.StartListener::awaitChanges),
+                () -> thread.execute(this::bootIfWaiting));
         gate = new StartGate(node, providerTracker, new StartGate.Inputs(startKind, services.databaseFiles(), services.options(), keys::load, joinSteps));
         problemSources = new ProblemSources(bundles);
         status = new StatusService(config, services, this::startLacks, problemSources);

@@ -13,7 +13,6 @@ import io.tenon.spi.log.LogStore;
 import io.tenon.spi.state.StateMachine;
 import io.tenon.spi.storage.StorageEngine;
 import java.io.IOException;
-import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,9 +72,10 @@ final class StartGate {
             lacks = () -> List.of(awaited.get().get());
             return Optional.empty();
         }
-        List<URI> peers = mayJoin ? List.of() : known.kind().peersToJoin();
-        if (!peers.isEmpty() && node.isNew(log.get())) {
-            known.joinSteps().begin(peers);
+        if (!known.joinSteps().hasBegun()) {
+            Optional.of(known.kind().peersToJoin(node, log.get())).filter(peers -> !peers.isEmpty()).ifPresent(known.joinSteps()::begin);
+        }
+        if (known.joinSteps().hasBegun() && !mayJoin) {
             lacks = () -> List.of(known.joinSteps().lack());
             return Optional.empty();
         }

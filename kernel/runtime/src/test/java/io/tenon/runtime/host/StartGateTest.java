@@ -82,7 +82,7 @@ class StartGateTest {
         var node = new Node(config, new Node.Environment(new ManualLoopHost(), new LocalEngineDirectory(DataDirectory.of(config)), () -> 0, () -> 0,
                 kind, addresses, files, Assertions::fail));
         return new StartGate(node, providers, new StartGate.Inputs(kind, files, new ElectionOptions(), (_, _, _) -> Optional.empty(),
-                new JoinSteps(providers, () -> false, () -> { })));
+                new JoinSteps(providers, () -> false, () -> { }, () -> { })));
     }
 
     @ParameterizedTest

@@ -9,6 +9,8 @@ import io.tenon.blackbox.TenonServer;
 import io.tenon.harness.FileSearch;
 import io.tenon.harness.KeyFile;
 import io.tenon.servers.Await;
+import io.tenon.servers.LocalAuthority;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,10 +37,14 @@ class ChosenKeyIT {
 
             Path aside = Files.move(key.path(), folder.resolve("aside.key"));
             long id = RolloutCluster.status(cluster.server("m2").endpoint()).getHeader().getMemberId();
-            TenonServer replaced = cluster.replace("m2", id, "--tenon-backup-url=" + folder.resolve("backup"));
-            Await.value("the reason of the wait", replaced::log,
-                    log -> log.lines().anyMatch(line -> line.contains("the start waits") && line.contains(key.path().toString())));
-            assertEquals(Map.of(), FileSearch.find(replaced.dataDirectory(), List.of(SECRET)));
+            // Its clients have the peers' authority, so it trusts no choices.
+            LocalAuthority.Issued own = cluster.authority().issue("clients", "ip:127.0.0.1");
+            TenonServer distrusting = cluster.replace("m2", id, "--cert-file=" + own.certificate(), "--key-file=" + own.key(), "--client-cert-auth",
+                    "--trusted-ca-file=" + cluster.authority().certificate());
+            assertWaitsWithoutData(distrusting, "--peer-cert-allowed-cn");
+            distrusting.close();
+            TenonServer replaced = cluster.launch("m2", "--initial-cluster-state=existing", "--tenon-backup-url=" + folder.resolve("backup"));
+            assertWaitsWithoutData(replaced, key.path().toString());
 
             Files.move(aside, key.path());
             replaced.awaitReady();
@@ -51,5 +57,10 @@ class ChosenKeyIT {
             }
             assertEquals(Map.of(), FileSearch.find(replaced.dataDirectory(), List.of(SECRET)));
         }
+    }
+
+    private static void assertWaitsWithoutData(TenonServer server, String reason) throws IOException {
+        Await.value("the reason of the wait", server::log, log -> log.lines().anyMatch(line -> line.contains("the start waits") && line.contains(reason)));
+        assertEquals(Map.of(), FileSearch.find(server.dataDirectory(), List.of(SECRET)));
     }
 }

@@ -20,10 +20,14 @@ import java.util.function.Supplier;
  */
 final class ConfiguredStart extends FirstStart implements StartKind {
     private static final long PEERS_AWAITED_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long MAX_RESULT_AGE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Optional<DiscoveryTask> discovery;
     private final Host host;
     private OptionalLong peersAwaitedSinceNanos = OptionalLong.empty();
+    private Optional<JoiningMember.JoinResult> found = Optional.empty();
+    private long foundNanos;
+    private Optional<StartRefusedException> refusal = Optional.empty();
 
     ConfiguredStart(NodeConfig given, Optional<DiscoveryTask> discovery, Host host) {
         super(() -> discovery.map(DiscoveryTask::config).orElse(given), () -> host.providers().first(PeerCalls.class), host.peerAddresses());
@@ -55,9 +59,30 @@ final class ConfiguredStart extends FirstStart implements StartKind {
     }
 
     @Override
-    public List<URI> peersToJoin() {
+    public List<URI> peersToJoin(Node node, LogStore log) throws IOException {
         NodeConfig config = configured.get();
-        return config.bootstrap().state() == NodeConfig.Bootstrap.State.EXISTING ? JoiningMember.addressesOfOthers(config) : List.of();
+        if (config.bootstrap().state() != NodeConfig.Bootstrap.State.EXISTING || !node.isNew(log)) {
+            return List.of();
+        }
+        try {
+            JoiningMember.JoinResult cluster = findCluster(config);
+            found = Optional.of(cluster);
+            foundNanos = System.nanoTime();
+            return JoiningMember.urlsOfOthers(cluster.self(), cluster.members());
+        } catch (StartRefusedException refused) {
+            // The boot reports it, like all refusals of a first start.
+            refusal = Optional.of(refused);
+            return List.of();
+        }
+    }
+
+    /** A silent peer delays each search, so a recent result is used again. */
+    @Override
+    JoiningMember.JoinResult findCluster(NodeConfig config) throws StartRefusedException {
+        if (refusal.isPresent()) {
+            throw refusal.get();
+        }
+        return found.isPresent() && System.nanoTime() - foundNanos < MAX_RESULT_AGE_NANOS ? found.get() : super.findCluster(config);
     }
 
     @Override

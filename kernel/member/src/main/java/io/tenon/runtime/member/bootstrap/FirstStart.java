@@ -59,10 +59,7 @@ public sealed class FirstStart implements Bootstrap permits ConfiguredStart {
 
     private LogBeginning ask(NodeConfig config) throws StartRefusedException {
         if (config.bootstrap().state() == NodeConfig.Bootstrap.State.EXISTING) {
-            JoiningMember.JoinResult joinResult = new JoiningMember(config, peerCalls).join();
-            if (joinResult.published().isPresent()) {
-                refuseLostData(config, joinResult.published().get());
-            }
+            JoiningMember.JoinResult joinResult = findCluster(config);
             prepareJoin(joinResult.self(), joinResult.members());
             return joinResult.beginning();
         }
@@ -72,6 +69,15 @@ public sealed class FirstStart implements Bootstrap permits ConfiguredStart {
             checkRunningMembers(config, cluster, beginning.identity());
         }
         return beginning;
+    }
+
+    /** Asks for the cluster that has added this member. */
+    JoiningMember.JoinResult findCluster(NodeConfig config) throws StartRefusedException {
+        JoiningMember.JoinResult joinResult = new JoiningMember(config, peerCalls).join();
+        if (joinResult.published().isPresent()) {
+            refuseLostData(config, joinResult.published().get());
+        }
+        return joinResult;
     }
 
     /** Checks the version of the cluster that has added this member, and tells the transport where its members are. */

@@ -3,6 +3,7 @@ package io.tenon.runtime.member.bootstrap;
 import io.tenon.api.cluster.ClusterMember;
 import io.tenon.api.config.NodeConfig;
 import io.tenon.api.config.UrlAddress;
+import io.tenon.runtime.member.peer.PeerAddresses;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogIdentity;
 import java.net.URI;
@@ -41,7 +42,7 @@ record JoiningMember(NodeConfig config, BlockingPeerCalls peerCalls) {
      * an id that has not run is preferred. A learner may lag for any length of time, so its list is used only if no voter answers.
      */
     JoinResult join() throws StartRefusedException {
-        List<URI> others = addressesOfOthers(config);
+        List<URI> others = addressesOfOthers();
         List<BlockingPeerCalls.Response> responses = peerCalls.askUntil(some -> !ofVoters(RemoteCluster.of(some)).isEmpty(), others, RemoteCluster.PATH, LIMIT);
         List<RemoteCluster> answers = RemoteCluster.of(responses);
         if (answers.isEmpty()) {
@@ -91,14 +92,18 @@ record JoiningMember(NodeConfig config, BlockingPeerCalls peerCalls) {
         }
     }
 
-    static List<URI> addressesOfOthers(NodeConfig config) {
+    static List<URI> urlsOfOthers(long self, List<ClusterMember> members) {
+        return members.stream().filter(member -> member.id() != self).flatMap(member -> PeerAddresses.urls(member).stream()).toList();
+    }
+
+    private List<URI> addressesOfOthers() {
         return config.bootstrap().initialCluster().entrySet().stream().filter(member -> !member.getKey().equals(config.name()))
                 .flatMap(member -> member.getValue().stream()).toList();
     }
 
     /** The members of the cluster that a member has joined, if one that knows it answers. */
     Optional<List<ClusterMember>> others(LogIdentity joined) {
-        Optional<List<ClusterMember>> members = RemoteCluster.of(peerCalls.ask(addressesOfOthers(config), RemoteCluster.PATH, LIMIT)).stream()
+        Optional<List<ClusterMember>> members = RemoteCluster.of(peerCalls.ask(addressesOfOthers(), RemoteCluster.PATH, LIMIT)).stream()
                 .filter(cluster -> cluster.clusterId() == joined.clusterId() && cluster.member(joined.memberId()).isPresent())
                 .map(RemoteCluster::members).findFirst();
         LOG.info("this member joined and has no entries yet, so it asked the others for the members again member={} found={}",

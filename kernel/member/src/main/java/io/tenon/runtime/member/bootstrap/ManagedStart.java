@@ -8,7 +8,6 @@ import io.tenon.api.status.Lack;
 import io.tenon.runtime.member.Node;
 import io.tenon.runtime.member.folder.ApplicantDisk;
 import io.tenon.runtime.member.folder.DataDirectory;
-import io.tenon.runtime.member.peer.PeerAddresses;
 import io.tenon.spi.discovery.Applicant;
 import io.tenon.spi.log.LogBeginning;
 import io.tenon.spi.log.LogIdentity;
@@ -61,10 +60,9 @@ final class ManagedStart implements StartKind {
     }
 
     @Override
-    public List<URI> peersToJoin() {
-        return place.filter(given -> given.beginning().entries().isEmpty()).stream()
-                .flatMap(given -> given.members().stream().filter(member -> member.id() != given.beginning().identity().memberId()))
-                .flatMap(member -> PeerAddresses.urls(member).stream()).toList();
+    public List<URI> peersToJoin(Node node, LogStore log) {
+        return place.filter(given -> given.beginning().entries().isEmpty())
+                .map(given -> JoiningMember.urlsOfOthers(given.beginning().identity().memberId(), given.members())).orElse(List.of());
     }
 
     @Override

@@ -51,8 +51,11 @@ public sealed interface StartKind extends Bootstrap, AutoCloseable permits Confi
     /** Why the member cannot start yet; empty if it can. The reason may change over time, and any thread may ask for it. */
     Optional<Supplier<Lack>> awaited(Node node, LogStore log) throws IOException, StartRefusedException;
 
-    /** The peer URLs of the other members, if a member without a log joins a running cluster. Known once {@link #awaited} is empty. */
-    List<URI> peersToJoin();
+    /**
+     * The peer URLs of the other members, if a member without a log has found a running cluster to join. Called when {@link #awaited} is empty; may block as
+     * {@link #decide}. If the result is empty, that method joins no cluster.
+     */
+    List<URI> peersToJoin(Node node, LogStore log) throws IOException;
 
     /** The bundle of this provider stops. */
     default void left(ClusterDiscovery provider) {

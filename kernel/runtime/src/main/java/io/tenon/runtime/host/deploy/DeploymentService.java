@@ -63,7 +63,6 @@ import org.osgi.framework.ServiceRegistration;
 public final class DeploymentService implements Deployments, BundleChoices, AutoCloseable {
     /** A property of the framework with the folder of the installation. Without it, the host of the framework chooses the bundles. */
     public static final String HOME_PROPERTY = "tenon.installation";
-    private static final DeployOutcome NO_CHANGE = new DeployOutcome.Done("no change is under way", Duration.ZERO);
 
     private final Supervisor supervisor;
     private final PlanState state;
@@ -198,7 +197,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
 
     @Override
     public DeployOutcome awaitChanges() {
-        return supervisor.run(() -> NO_CHANGE);
+        return supervisor.awaitChanges();
     }
 
     @Override
@@ -283,7 +282,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
         AtomicReference<ChoiceEffect> effect = new AtomicReference<>();
         DeployOutcome outcome = change("the change", () -> {
             effect.set(question.call());
-            return NO_CHANGE;
+            return Supervisor.NO_CHANGE;
         });
         return Optional.ofNullable(effect.get()).orElseThrow(() -> BadFlagException.refused(outcome.text()));
     }
@@ -356,7 +355,7 @@ public final class DeploymentService implements Deployments, BundleChoices, Auto
         }
         state.choose(next);
         return edited.stream().map(Choice::subject).distinct().map(bundle -> carryOut(bundle, bundle + " is as chosen"))
-                .reduce((first, later) -> first.isDone() ? later : first).orElse(NO_CHANGE);
+                .reduce((first, later) -> first.isDone() ? later : first).orElse(Supervisor.NO_CHANGE);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.tenon.runtime.host.deploy;
 
 import io.tenon.api.config.NodeConfig;
+import io.tenon.api.deploy.DeployOutcome;
 import io.tenon.api.status.Lack;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +37,9 @@ public interface NodeHealth {
 
         /** Asked last, for components that start only when the member is ready. */
         Optional<String> failedProtection();
+
+        /** Blocks until the plan is carried out as far as it can be now. Must not be called on the lifecycle thread. */
+        DeployOutcome awaitChanges();
 
         void onBoot();
 

@@ -49,6 +49,7 @@ public final class Supervisor implements NodeHealth.StartListener, AutoCloseable
     public static final String AGAIN_PROPERTY = "tenon.deploy.again";
     /** If this is true, the member boots without the added jars that take part in a boot. They are then deployed one by one, before clients are served. */
     public static final String DEFER_VARIABLE = "TENON_DEFER_JARS";
+    static final DeployOutcome NO_CHANGE = new DeployOutcome.Done("no change is under way", Duration.ZERO);
     private static final Duration END_TIMEOUT = Duration.ofSeconds(1);
 
     final PlanState state;
@@ -264,6 +265,11 @@ public final class Supervisor implements NodeHealth.StartListener, AutoCloseable
                 .flatMap(name -> framework.find(name.symbolicName()).flatMap(new ComponentCheck(bundles)::failureBeforeClients)
                         .map(failure -> "the protection " + name.text() + " cannot run: " + failure
                                 + "; replace or remove its jar, or reset its kept choice with: tenon util choices").stream()).findFirst();
+    }
+
+    @Override
+    public DeployOutcome awaitChanges() {
+        return run(() -> NO_CHANGE);
     }
 
     @Override
