@@ -202,7 +202,7 @@ class ReleaseIT {
         bash("""
                 mvn --batch-mode --quiet --file "$1" "-Dmaven.repo.local=$PWD/repository" "-Dtenon.version=$2" "-Dtenon.runtime=linux-$3" package
                 test -d "repository/$4"; test "$4" = io/tenon -o ! -e repository/io/tenon
-                test -z "$(grep -r --include _remote.repositories '>' "repository/$4" | grep -v '>published=')"
+                test -z "$(grep -r --include _remote.repositories '>' "repository/$4" | grep -Ev '>published(-[0-9a-f]+)?=')"
                 """, copy, VERSION, System.getProperty("os.arch").replace("amd64", "x64"), group.replace('.', '/'));
     }
 
