@@ -127,6 +127,12 @@ public final class RestoredChoices {
                 .orElse(lacksJar(choice) ? "restored; the members WAIT until \"rollout deploy FILE\" gives one of them this jar" : "restored");
     }
 
+    /** The bundles without whose jars the members do not serve. Names come from files, so they have no control characters. */
+    public List<String> awaitedJars() {
+        return given().stream().filter(choice -> choice.rule() != Rule.SET_ASIDE && lacksJar(choice))
+                .map(choice -> choice.subject().substring("jar/".length()).replaceAll("\\p{Cc}", "?")).distinct().toList();
+    }
+
     /** The source of the key that a member will adopt; empty if no choice encrypts it. */
     public Optional<String> keySourceOf(String name) {
         return settingOf(name, GivenKeys.FLAG);

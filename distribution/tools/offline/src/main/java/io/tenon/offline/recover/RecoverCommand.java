@@ -173,7 +173,7 @@ public final class RecoverCommand implements Callable<Integer> {
                     if (!keys.isEmpty() || keyFile.isPresent()) {
                         report.plainResults(plan, memberKeys);
                     }
-                    report.written(plan, clusterId);
+                    report.written(plan, clusterId, choices);
                     survey.memberFolders().forEach(member -> KeptChoicesCommand.warnIfLeftBehind(member, command.commandLine().getErr()));
                 } else {
                     report.onlyLooked();

@@ -141,7 +141,7 @@ final class Report {
         line("kept", directory + " has a member, so nothing was read or written");
     }
 
-    void written(Plan plan, Optional<String> clusterId) {
+    void written(Plan plan, Optional<String> clusterId, RestoredChoices choices) {
         json.put("result", "recovered");
         clusterId.ifPresent(id -> json.put("clusterId", id));
         List<String> steps = new ArrayList<>();
@@ -154,6 +154,8 @@ final class Report {
             plan.directories().forEach((name, directory) -> line("written", directory + ", for " + name + " of cluster " + clusterId.orElseThrow()));
             steps.addAll(startSteps(plan, clusterId.orElseThrow()));
         }
+        choices.awaitedJars().forEach(bundle -> steps.add("After the start, run \"rollout deploy FILE --yes\" with the signed jar of " + bundle
+                + " in the shell of one member. No member serves until then."));
         steps.add("Restart the clients that cache, such as every kube-apiserver and the controllers.");
         next(steps);
     }

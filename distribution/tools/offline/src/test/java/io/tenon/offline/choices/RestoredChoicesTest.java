@@ -68,7 +68,8 @@ class RestoredChoicesTest {
     @Test
     void eachChoiceIsListedWithItsOutcome() throws IOException {
         assertSays(recover(snapshot, "new"), "after rollout 3", "0000: restored; the members WAIT", "--tenon-backup-url=/backups: restored",
-                "--notes-size=1: SET ASIDE, because no source has the jar of notes", "--log-level=debug, only for m2: LEFT OUT, because a changed flag");
+                "--notes-size=1: SET ASIDE, because no source has the jar of notes", "--log-level=debug, only for m2: LEFT OUT, because a changed flag",
+                "After the start, run \"rollout deploy FILE --yes\" with the signed jar of ");
         assertEquals(USUAL, given("new"));
     }
 
