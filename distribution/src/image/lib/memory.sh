@@ -241,9 +241,10 @@ fit_node() {
         choose_processors "$3"
         processor_option=" -XX:ActiveProcessorCount=$processors"
         [ "$processors" -le "$MIN_PROCESSORS" ] || jvm_mib=$((jvm_mib + (processors - MIN_PROCESSORS) * PROCESSOR_MIB))
+    else
+        # Without fixed thresholds, each arena keeps up to 64 MiB at its end, where no trim returns it (ADR 30).
+        export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-33554432}" MALLOC_TRIM_THRESHOLD_="${MALLOC_TRIM_THRESHOLD_:-1048576}"
     fi
-    # Without fixed thresholds, glibc raises them to the largest freed block. Each arena then keeps up to 64 MiB at its end, where no trim returns it.
-    export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-1048576}" MALLOC_TRIM_THRESHOLD_="${MALLOC_TRIM_THRESHOLD_:-1048576}"
     fit_heap
     memory_options="-Dtenon.limit.mib=$memory_mib -Dtenon.jvm.mib=$jvm_mib$processor_option"
 }

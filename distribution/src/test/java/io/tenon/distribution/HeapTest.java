@@ -122,8 +122,8 @@ class HeapTest {
     void thresholdsOfMallocAreFixedUnlessTheOperatorSetsThem() throws IOException {
         String print = "\nfit_node jvm cache /dev/null; heap=$(printenv MALLOC_MMAP_THRESHOLD_ MALLOC_TRIM_THRESHOLD_ | xargs)";
         String unset = LARGE_HOST + "unset MALLOC_MMAP_THRESHOLD_ MALLOC_TRIM_THRESHOLD_; ";
-        assertEquals("1048576 1048576", run(unset + print, container(4096, 0, 0)).ok());
-        assertEquals("131072 1048576", run(unset + print, container(256, 0, 0)).ok());
+        assertEquals("33554432 1048576", run(unset + print, container(4096, 0, 0)).ok());
+        assertEquals("131072", run(unset + print, container(256, 0, 0)).ok());
         assertEquals("5000 6000", run(unset + "MALLOC_MMAP_THRESHOLD_=5000 MALLOC_TRIM_THRESHOLD_=6000" + print, container(4096, 0, 0)).ok());
     }
 
